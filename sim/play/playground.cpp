@@ -22,7 +22,9 @@ void write_marks(const PagedRun& run, trace::JsonWriter& json) {
   json.key("marks").begin_array();
   for (std::size_t at = 0; at < run.marks.size(); ++at) {
     const StepMark& mark = run.marks[at];
-    if (at > 0 && script[at - 1].verb == scenario::Verb::by_hand) by_hand = &script[at - 1].words;
+    if (at > 0 && script[at - 1].verb == scenario::Verb::by_hand) {
+      by_hand = &script[at - 1].args<scenario::ByHandArgs>().kinds;
+    }
     json.begin_object().member("event", mark.events).member("time", mark.at.value / 1000);
     json.member("holds", mark.holds_messages).member("chaos", mark.has_chaos);
     json.key("by_hand").raw(scenario::json_texts(*by_hand)).end_object();

@@ -66,7 +66,7 @@ void Rerun::forget_other_copies(const scenario::Scenario& scenario) {
     if (equal <= done) return true;
     if (time_into_step(*copy) == Duration{0}) return false;
     return done == scenario.script.size() || !is_plain_run(scenario.script[done]) ||
-           scenario.script[done].span < time_into_step(*copy);
+           scenario.script[done].args<scenario::IntervalArgs>().interval < time_into_step(*copy);
   });
 }
 
@@ -90,12 +90,13 @@ bool Rerun::do_next_step(PagedRun& run) {
   keep_copy(run);
   // With priorities, the order of events depends on where the time is cut.
   if (!is_plain_run(step) || run.scenario->deviations.priorities) return do_step(run.state, step);
-  while (time_into_step(run) + kPart < step.span && !run.state.chaos_is_over) {
+  const Duration interval = step.args<scenario::IntervalArgs>().interval;
+  while (time_into_step(run) + kPart < interval && !run.state.chaos_is_over) {
     if (!run.state.run_for(kPart)) return false;
     keep_copy(run);
   }
   scenario::Step rest = step;
-  rest.span = step.span - time_into_step(run);
+  rest.args<scenario::IntervalArgs>().interval = interval - time_into_step(run);
   return do_step(run.state, rest);
 }
 

@@ -23,7 +23,7 @@ u64 microseconds_of(VirtualTime at) { return static_cast<u64>(at.value) / 1000; 
 std::string text_of_step(const Scenario& of, std::size_t at) {
   const scenario::Value& value = of.file.find("script")->items[at];
   std::string text = json_of(value);
-  const bool waits = !of.script[at].at.empty() || of.script[at].verb == Verb::fail;
+  const bool waits = of.script[at].is_deferred_crash() || of.script[at].verb == Verb::fail;
   if (waits && value.find("optional") == nullptr) text.insert(1, R"("optional": true, )");
   return text;
 }
@@ -80,7 +80,7 @@ std::vector<std::string> steps_with_more(const Scenario& scenario, Duration span
     steps.push_back(text_of_step(scenario, at));
   }
   if (!steps.empty() && is_plain_run(scenario.script.back())) {
-    span = span + scenario.script.back().span;
+    span = span + scenario.script.back().args<scenario::IntervalArgs>().interval;
     steps.pop_back();
   }
   steps.push_back(run_step(span));

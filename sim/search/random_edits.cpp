@@ -6,6 +6,7 @@
 namespace snowflk::sim::search {
 namespace {
 
+using scenario::MessageArgs;
 using scenario::Step;
 using scenario::Verb;
 
@@ -48,8 +49,7 @@ class RandomEdit {
   void exchange() {
     std::vector<u32> apart;
     for (i64 left = below(3); left > 0; --left) apart.push_back(any_node());
-    Step talk;
-    talk.verb = Verb::exchange;
+    Step talk{Verb::exchange};
     for (u32 node = 1; node <= recording_.scenario.nodes; ++node) {
       if (std::ranges::count(apart, node) == 0) talk.nodes.push_back({.number = node, .name = {}});
     }
@@ -64,15 +64,14 @@ class RandomEdit {
   /// One step delivers all messages of a link, or of a kind.
   void widen() {
     if (first_->verb != Verb::deliver && first_->verb != Verb::duplicate) return move();
-    Step all;
-    all.verb = Verb::deliver;
-    all.all = true;
-    all.word = below(2) == 0 ? "any" : first_->word;
-    if (all.word == "any") all.links = first_->links;
+    const std::string type{below(2) == 0 ? "any" : message_type(*first_)};
+    Step all{Verb::deliver};
+    all.args<MessageArgs>() = {.type = type, .all = true};
+    if (type == "any") all.links = first_->links;
     replace(
         [&](const Step& step) {
           return is_message(step) &&
-                 (all.word == "any" ? step.links == all.links : step.word == all.word);
+                 (type == "any" ? step.links == all.links : message_type(step) == type);
         },
         all);
   }
@@ -80,16 +79,18 @@ class RandomEdit {
   void change() {
     Step& step = *first_;
     if (step.verb == Verb::propose && below(2) == 0) {
-      const bool reads = step.words.size() == 2;
-      step.words = {reads ? "SET" : "GET", step.words[1]};
-      if (reads) step.words.push_back("v" + std::to_string(below(10)));
+      auto& words = step.args<scenario::RequestArgs>().command;
+      const bool reads = words.size() == 2;
+      words = {reads ? "SET" : "GET", words[1]};
+      if (reads) words.push_back("v" + std::to_string(below(10)));
     } else if (step.nodes.size() == 1) {
       step.nodes[0].number = any_node();
     } else if (step.verb == Verb::deliver || step.verb == Verb::duplicate) {
-      step.frame = 0;
-      step.number = 1;
-      step.all = false;
-      step.newest = below(2) == 0;
+      auto& message = step.args<MessageArgs>();
+      message.frame = 0;
+      message.number = 1;
+      message.all = false;
+      message.newest = below(2) == 0;
     }
   }
   void free_disks() {

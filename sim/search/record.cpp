@@ -86,9 +86,9 @@ std::optional<Recording> recorded_before(const scenario::Scenario& scenario,
     script[at].not_before = result.steps_began[at] + std::exchange(script[at].after, {});
   }
   for (const scenario::PickedMessage& picked : result.picked) {
-    Step& step = script[picked.step];
-    step.frame = picked.frame;
-    step.ordinal = picked.ordinal;
+    auto& message = script[picked.step].args<scenario::MessageArgs>();
+    message.frame = picked.frame;
+    message.ordinal = picked.ordinal;
   }
   effort.runs += 1;
   if (!try_out(recording, effort).failure.is_like(failure)) return std::nullopt;

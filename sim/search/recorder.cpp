@@ -9,9 +9,13 @@
 #include "core/base/describe.hpp"
 #include "sim/base/versions.hpp"
 #include "sim/scenario/syntax/words.hpp"
+#include "sim/search/step_parts.hpp"
 
 namespace snowflk::sim::search {
 
+using scenario::ClockArgs;
+using scenario::DamageArgs;
+using scenario::MessageArgs;
 using scenario::NodeRef;
 using scenario::Step;
 using scenario::Verb;
@@ -62,9 +66,8 @@ Verb verb_of(SectorFaultKind kind) {
 
 /// What a fork did to the run: from there on random draws started anew.
 Step redraw(u64 seed, VirtualTime at) {
-  Step step;
-  step.verb = Verb::redraw;
-  step.seed = seed;
+  Step step{Verb::redraw};
+  step.args<scenario::RedrawArgs>().seed = seed;
   step.not_before = at;
   return step;
 }
@@ -80,8 +83,7 @@ void Recorder::note_healing(const World& world) {
   if (world.options().protocol) return;
   const EventId last = steps_.empty() ? EventId{} : steps_.back().event;
   for (const Verb verb : {Verb::free, Verb::mend}) {
-    Step step;
-    step.verb = verb;
+    Step step{verb};
     step.all_nodes = true;
     step.not_before = world.now();
     steps_.push_back(Recorded{.step = std::move(step), .event = last});
@@ -93,20 +95,20 @@ void Recorder::event(const World& world, const StepRecord& record) {
   count_sends(record);
   const auto* boot = std::get_if<NodeBooted>(&record.what);
   if (boot != nullptr && boot->start > 1) {
-    Step& step = add(record, Verb::restart, record.node);
-    step.bootstrap = world.host(record.node).bootstraps;
-    step.wrong_members = world.host(record.node).misled;
+    const Host& host = world.host(record.node);
+    add(record, Verb::restart,
+        scenario::RestartArgs{.bootstrap = host.bootstraps, .wrong_members = host.misled});
   }
-  if (std::holds_alternative<DeadlineReached>(record.what)) add(record, Verb::wake, record.node);
+  if (std::holds_alternative<DeadlineReached>(record.what)) add(record, Verb::wake);
   if (const auto* frame = std::get_if<FrameDelivered>(&record.what)) {
     add_message(record, *frame);
   }
   if (const auto* done = std::get_if<DiskOpFinished>(&record.what)) add_disk_op(record, *done);
   if (const auto* up = std::get_if<StreamUp>(&record.what)) {
-    add_news(record, Verb::stream_up, up->peer);
+    add_on_link(record, Verb::stream_up, up->peer);
   }
   if (const auto* down = std::get_if<StreamDown>(&record.what)) {
-    add_news(record, Verb::stream_down, down->peer);
+    add_on_link(record, Verb::stream_down, down->peer);
   }
   const auto* read = std::get_if<ReadFinished>(&record.what);
   if (read != nullptr) add_read(world, record, *read);
@@ -129,34 +131,34 @@ void Recorder::add_to_node(const World& world, const StepRecord& record) {
   }
   if (const auto* upgraded = std::get_if<NodeUpgraded>(&record.what)) {
     add_crash(world, record, Verb::upgrade);
-    steps_.back().step.version = upgraded->version;
+    steps_.back().step.args<scenario::CrashArgs>().version = upgraded->version;
   }
   if (const auto* given = std::get_if<InputGiven>(&record.what)) {
-    const bool campaigns = given->input == ScriptedInput::campaign;
-    const Verb verb = campaigns                                ? Verb::campaign
-                      : given->input == ScriptedInput::compact ? Verb::compact
-                                                               : Verb::stop;
-    add(record, verb, record.node).pre_vote = !campaigns;
-    steps_.back().step.up_to = given->up_to.value;
+    if (given->input == ScriptedInput::campaign) {
+      add(record, Verb::campaign, scenario::CampaignArgs{.pre_vote = false});
+    } else if (given->input == ScriptedInput::compact) {
+      add(record, Verb::compact, scenario::CompactArgs{.up_to = given->up_to.value});
+    } else {
+      add(record, Verb::stop);
+    }
   }
   if (const auto* left_out = std::get_if<NodeLeftOut>(&record.what)) {
-    add(record, Verb::leave_out, record.node).how = name_of(left_out->fault);
+    add(record, Verb::leave_out).args<scenario::LeaveOutArgs>().fault = name_of(left_out->fault);
   }
-  if (std::holds_alternative<NodeWiped>(record.what)) add(record, Verb::wipe, record.node);
+  if (std::holds_alternative<NodeWiped>(record.what)) add(record, Verb::wipe);
   if (const auto* tampered = std::get_if<NodeTampered>(&record.what)) {
     constexpr std::array kVerbs{Verb::copy, Verb::roll_back, Verb::diverge};
-    add(record, kVerbs.at(static_cast<std::size_t>(tampered->how)), record.node);
+    add(record, kVerbs.at(static_cast<std::size_t>(tampered->how)));
   }
 }
 
 void Recorder::add_to_disk(const World& world, const StepRecord& record) {
   if (const auto* filled = std::get_if<DiskFilled>(&record.what)) {
-    add(record, filled->over ? Verb::free : Verb::fill, record.node);
+    add(record, filled->over ? Verb::free : Verb::fill);
   }
   if (const auto* rot = std::get_if<DiskRotted>(&record.what)) {
-    Step& step = add(record, Verb::rot, record.node);
-    step.file = bitcask::file_name(rot->file);
-    step.byte = rot->offset;
+    add(record, Verb::rot,
+        DamageArgs{.file = bitcask::file_name(rot->file), .offset = rot->offset});
   }
   if (const auto* blemished = std::get_if<DiskBlemished>(&record.what)) {
     add_blemish(record, *blemished);
@@ -164,24 +166,24 @@ void Recorder::add_to_disk(const World& world, const StepRecord& record) {
   if (const auto* range = std::get_if<RangeDamaged>(&record.what)) {
     constexpr std::array kVerbs{Verb::zero_range, Verb::stale_range, Verb::truncate_file};
     add_crash(world, record, Verb::power_cut);
-    Step& step = add(record, kVerbs.at(static_cast<std::size_t>(range->fault)), record.node);
-    step.file = bitcask::file_name(range->file);
-    step.byte = range->offset;
-    step.bytes = range->bytes;
+    add(record, kVerbs.at(static_cast<std::size_t>(range->fault)),
+        DamageArgs{.file = bitcask::file_name(range->file),
+                   .offset = range->offset,
+                   .length = range->bytes});
   }
   if (const auto* lost = std::get_if<FileLost>(&record.what)) {
-    add(record, Verb::lose_file, record.node).file = bitcask::file_name(lost->file);
+    add(record, Verb::lose_file, DamageArgs{.file = bitcask::file_name(lost->file)});
   }
 }
 
 void Recorder::add_to_clock(const StepRecord& record) {
   if (const auto* jumped = std::get_if<ClockJumped>(&record.what)) {
-    Step& step = add(record, Verb::jump, record.node);
-    step.ms = jumped->by.value / scenario::kNanosecondsPerMs;
-    step.ns = jumped->by.value % scenario::kNanosecondsPerMs;
+    add(record, Verb::jump,
+        ClockArgs{.jump_ms = jumped->by.value / scenario::kNanosecondsPerMs,
+                  .jump_ns = jumped->by.value % scenario::kNanosecondsPerMs});
   }
   if (const auto* drift = std::get_if<DriftChanged>(&record.what)) {
-    add(record, Verb::drift, record.node).ppm = drift->ppm;
+    add(record, Verb::drift, ClockArgs{.drift_ppm = drift->ppm});
   }
 }
 
@@ -197,19 +199,16 @@ void Recorder::count_sends(const StepRecord& record) {
   }
 }
 
-Step& Recorder::add(const StepRecord& record, Verb verb, NodeId node) {
-  Step step;
-  step.verb = verb;
-  step.nodes.push_back(ref(node));
-  step.not_before = record.at;
-  steps_.push_back(Recorded{.step = std::move(step), .event = record.event});
+Step& Recorder::add(const StepRecord& record, Verb verb) {
+  steps_.push_back({.step = step_of(verb, record.node.value, record.at), .event = record.event});
   return steps_.back().step;
 }
 
-void Recorder::add_news(const StepRecord& record, Verb verb, NodeId peer) {
-  Step& step = add(record, verb, record.node);
+Step& Recorder::add_on_link(const StepRecord& record, Verb verb, NodeId peer) {
+  Step& step = add(record, verb);
   step.nodes.clear();
   step.links.push_back({.from = ref(peer), .to = ref(record.node)});
+  return step;
 }
 
 // Finds the frame that was sent, and the bit that flipped on the way. Borrows from frames_.
@@ -239,16 +238,15 @@ void Recorder::add_message(const StepRecord& record, const FrameDelivered& frame
       frame.damaged ? undo_flip(record.node, record.cause, record.bytes) : std::nullopt;
   if (frame.damaged && !turned) return;
   const Bytes sent_bytes = turned ? turned->sent : record.bytes;
-  Step& step = add(record, Verb::deliver, record.node);
-  step.nodes.clear();
-  step.links.push_back({.from = ref(frame.from), .to = ref(record.node)});
-  step.word = frame_name(sent_bytes);
-  step.frame = frame_hash(sent_bytes);
-  if (turned) step.flip = turned->bit;
-  if (frame.impossible != Impossible::none) step.impossible = name_of(frame.impossible);
-  const Sent sent{.by = record.cause, .from = frame.from, .to = record.node, .frame = step.frame};
+  auto& message = add_on_link(record, Verb::deliver, frame.from).args<MessageArgs>();
+  message.type = frame_name(sent_bytes);
+  message.frame = frame_hash(sent_bytes);
+  if (turned) message.flipped_bit = turned->bit;
+  if (frame.impossible != Impossible::none) message.impossible = name_of(frame.impossible);
+  const Sent sent{
+      .by = record.cause, .from = frame.from, .to = record.node, .frame = message.frame};
   if (const auto sent_as = ordinals_.find(sent); sent_as != ordinals_.end()) {
-    step.ordinal = sent_as->second;
+    message.ordinal = sent_as->second;
   }
   const auto [earlier, first] = delivered_.try_emplace(sent, steps_.size() - 1);
   if (first) return;
@@ -257,42 +255,43 @@ void Recorder::add_message(const StepRecord& record, const FrameDelivered& frame
 }
 
 void Recorder::add_disk_op(const StepRecord& record, const DiskOpFinished& done) {
-  Step& step = add(record, Verb::finish, record.node);
+  auto& finish = add(record, Verb::finish).args<scenario::FinishArgs>();
   // Names only the lane, not the operation: a shorter run has other operations.
-  step.lane = name_of(done.lane);
-  if (done.refused) step.error = name_of(done.error);
+  finish.lane = name_of(done.lane);
+  if (done.refused) finish.error = name_of(done.error);
 }
 
 void Recorder::add_blemish(const StepRecord& record, const DiskBlemished& blemished) {
-  Step& step = add(record, verb_of(blemished.kind), record.node);
-  step.file = bitcask::file_name(blemished.file);
-  step.byte = blemished.offset;
-  step.once = blemished.once;
+  const Verb verb = verb_of(blemished.kind);
+  auto& damage = add(record, verb).args<DamageArgs>();
+  damage.file = bitcask::file_name(blemished.file);
+  damage.offset = blemished.offset;
+  damage.once = blemished.once;
   if (blemished.kind == SectorFaultKind::bad_sector) {
-    step.byte += static_cast<u64>(std::countr_zero(blemished.sectors)) * kSectorBytes;
+    damage.offset += static_cast<u64>(std::countr_zero(blemished.sectors)) * kSectorBytes;
   }
-  if (step.verb != Verb::misdirected_read && step.verb != Verb::misdirected_write) return;
-  step.other_file = bitcask::file_name(blemished.other);
-  step.other_byte = blemished.other_offset;
+  if (verb != Verb::misdirected_read && verb != Verb::misdirected_write) return;
+  damage.other_file = bitcask::file_name(blemished.other);
+  damage.other_offset = blemished.other_offset;
 }
 
 // In the schedule reads may take no time, so the node may have begun disk operations that it had
 // not begun in the run. So the step says in which lanes an operation was under way.
 void Recorder::add_crash(const World& world, const StepRecord& record, Verb verb) {
-  Step& step = add(record, verb, record.node);
-  step.keep = record.kept;
+  auto& crash = add(record, verb).args<scenario::CrashArgs>();
+  crash.keep = record.kept;
   const u8 lanes = world.host(record.node).disk.under_way_at_crash();
-  if (lanes != kAllLanes) step.under_way = scenario::kUnderWayWords[lanes];
+  if (lanes != kAllLanes) crash.in_flight_lane = scenario::kUnderWayWords[lanes];
 }
 
 void Recorder::add_request(const World& world, const StepRecord& record,
                            const RequestArrived& request) {
   std::vector<std::string_view> words;
   world.history().words(world.history().operation(request.operation), words);
-  Step& step = add(record, Verb::propose, record.node);
-  step.words.assign(words.begin(), words.end());
-  step.as = name_of(request.operation);
-  step.client = request.connection;
+  auto& proposal = add(record, Verb::propose).args<scenario::RequestArgs>();
+  proposal.command.assign(words.begin(), words.end());
+  proposal.name = name_of(request.operation);
+  proposal.client = request.connection;
   asked_on_[request.connection] = request.operation;
 }
 
@@ -301,17 +300,14 @@ void Recorder::add_leaving(const World& world, const StepRecord& record, u64 con
   const auto asked = asked_on_.find(connection);
   if (asked == asked_on_.end()) return;
   if (world.history().operation(asked->second).outcome == Outcome::ok) return;
-  add(record, Verb::give_up, record.node).word = name_of(asked->second);
+  add(record, Verb::give_up, scenario::RequestArgs{.name = name_of(asked->second)});
   steps_.back().step.nodes.clear();
 }
 
 std::vector<Step> Recorder::losses() const {
   std::vector<Step> drops;
   for (const std::string& kind : datagram_kinds_) {
-    Step& drop = drops.emplace_back();
-    drop.verb = Verb::drop;
-    drop.word = kind;
-    drop.all = true;
+    drops.emplace_back(Verb::drop).args<MessageArgs>() = {.type = kind, .all = true};
   }
   return drops;
 }

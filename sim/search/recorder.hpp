@@ -58,9 +58,13 @@ class Recorder final : public scenario::Watcher {
   };
 
   void note_healing(const World& world);
-  scenario::Step& add(const StepRecord& record, scenario::Verb verb, NodeId node);
+  scenario::Step& add(const StepRecord& record, scenario::Verb verb);
+  template <class Args>
+  void add(const StepRecord& record, scenario::Verb verb, Args args) {
+    add(record, verb).args<Args>() = std::move(args);
+  }
   void add_message(const StepRecord& record, const FrameDelivered& frame);
-  void add_news(const StepRecord& record, scenario::Verb verb, NodeId peer);
+  scenario::Step& add_on_link(const StepRecord& record, scenario::Verb verb, NodeId peer);
   void add_disk_op(const StepRecord& record, const DiskOpFinished& done);
   void add_blemish(const StepRecord& record, const DiskBlemished& blemished);
   void add_read(const World& world, const StepRecord& record, const ReadFinished& read);

@@ -24,8 +24,9 @@ bool meets(const ReadFinished& read, NodeId node, const Step& blemish) {
   const auto touches = [&](std::string_view name, u64 first) {
     return file == name && first < read.offset + read.length && read.offset < first + bytes;
   };
-  return touches(blemish.file, blemish.byte) || (blemish.verb == Verb::misdirected_write &&
-                                                 touches(blemish.other_file, blemish.other_byte));
+  const auto& damage = blemish.args<scenario::DamageArgs>();
+  return touches(damage.file, damage.offset) || (blemish.verb == Verb::misdirected_write &&
+                                                 touches(damage.other_file, damage.other_offset));
 }
 
 }  // namespace
@@ -54,10 +55,10 @@ void Recorder::add_read(const World& world, const StepRecord& record, const Read
     if (moves) move_before(steps_.size() - 1, asked_by);
   }
   if (moves) return;
-  Step& step = add(record, Verb::finish_read, record.node);
-  step.file = bitcask::file_name(read.file);
-  step.byte = read.offset;
-  step.number = take_asked(record, read);
+  auto& finish = add(record, Verb::finish_read).args<scenario::FinishReadArgs>();
+  finish.file = bitcask::file_name(read.file);
+  finish.offset = read.offset;
+  finish.number = take_asked(record, read);
 }
 
 void Recorder::note_reads_asked(const StepRecord& record) {
@@ -84,11 +85,11 @@ u64 Recorder::take_asked(const StepRecord& record, const ReadFinished& read) {
 }
 
 void Recorder::order_failure(const StepRecord& record, const ReadFinished& read, bool is_short) {
-  Step& order = add(record, Verb::fail, record.node);
-  order.operation = name_of(DiskActionKind::read);
-  order.file = bitcask::file_name(read.file);
-  order.byte = read.offset;
-  if (is_short) order.bytes = record.brought;
+  auto& failure = add(record, Verb::fail).args<scenario::FailArgs>();
+  failure.operation = name_of(DiskActionKind::read);
+  failure.file = bitcask::file_name(read.file);
+  failure.offset = read.offset;
+  if (is_short) failure.length = record.brought;
 }
 
 // The steps between move down by one, and delivered_ is corrected for that.

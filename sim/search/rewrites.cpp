@@ -9,10 +9,13 @@
 
 namespace snowflk::sim::search {
 
+using scenario::CrashArgs;
 using scenario::NodeRef;
+using scenario::RequestArgs;
 using scenario::Scenario;
 using scenario::Step;
 using scenario::Verb;
+using scenario::WakeArgs;
 
 namespace {
 
@@ -33,7 +36,8 @@ Recording without_node(const Recording& recording, u32 node) {
     }
     // Frames contain node ids, so the recorded hash no longer matches. The hash 1 matches no frame,
     // so the ordinal picks the message.
-    if (step.frame != 0) step.frame = 1;
+    auto* message = step.args_if<scenario::MessageArgs>();
+    if (message != nullptr && message->frame != 0) message->frame = 1;
   }
   if (node <= scenario.start.size()) {
     scenario.start.erase(scenario.start.begin() + static_cast<std::ptrdiff_t>(node - 1));
@@ -57,8 +61,10 @@ bool is_between(const Step& step, const scenario::LinkRef& link) {
 
 /// The verb, and what it is about. The second may be empty.
 std::array<std::string_view, 2> kinds_of(const Step& step) {
-  if (step.verb == Verb::propose) return {name_of(step.verb), step.words.front()};
-  return {name_of(step.verb), is_message(step) ? step.word : std::string_view{}};
+  if (step.verb == Verb::propose) {
+    return {name_of(step.verb), step.args<RequestArgs>().command.front()};
+  }
+  return {name_of(step.verb), is_message(step) ? message_type(step) : std::string_view{}};
 }
 
 }  // namespace
@@ -187,7 +193,9 @@ std::vector<Recording> coarser_within(const Recording& recording, std::size_t fr
 
 Recording with_wakes_if_due(const Recording& recording) {
   Recording patient = recording;
-  for (Step& step : patient.scenario.script) step.if_due = step.verb == Verb::wake;
+  for (Step& step : patient.scenario.script) {
+    if (auto* wake = step.args_if<WakeArgs>()) wake->if_due = true;
+  }
   return patient;
 }
 
@@ -196,23 +204,22 @@ Recording without_early_wakes(const Recording& recording,
   Recording fewer = recording;
   auto& script = fewer.scenario.script;
   for (const std::size_t at : passed_over) {
-    if (script[at].verb == Verb::wake) script[at].verb = Verb::none;
+    if (script[at].verb == Verb::wake) script[at].set_verb(Verb::none);
   }
   std::erase_if(script, [](const Step& step) { return step.verb == Verb::none; });
-  for (Step& step : script) step.if_due = false;
   return fewer;
 }
 
 Recording with_all_under_way_at(const Recording& recording, std::size_t at) {
   Recording changed = recording;
-  changed.scenario.script[at].under_way.clear();
+  changed.scenario.script[at].args<CrashArgs>().in_flight_lane.clear();
   return changed;
 }
 
 Recording with_nothing_under_way(const Recording& recording) {
   Recording changed = recording;
   for (Step& step : changed.scenario.script) {
-    step.under_way.clear();
+    if (auto* crash = step.args_if<CrashArgs>()) crash->in_flight_lane.clear();
   }
   changed.scenario.under_way = changed.options.disk.waiting_is_under_way = false;
   return changed;
@@ -223,7 +230,7 @@ Recording without_upgrades(const Recording& recording) {
   for (Step& step : changed.scenario.script) {
     if (step.verb != Verb::upgrade) continue;
     step.verb = Verb::crash;
-    step.version = 0;
+    step.args<CrashArgs>().version = 0;
   }
   return changed;
 }
@@ -232,14 +239,6 @@ Recording without_starting_versions(const Recording& recording) {
   Recording changed = recording;
   changed.scenario.versions.clear();
   changed.options.versions.clear();
-  return changed;
-}
-
-Recording with_newest_messages(const Recording& recording) {
-  Recording changed = recording;
-  for (Step& step : changed.scenario.script) {
-    if (step.verb == Verb::deliver || step.verb == Verb::duplicate) step.ordinal = 0;
-  }
   return changed;
 }
 
@@ -254,7 +253,7 @@ Recording with_leader_asked(const Recording& recording, std::size_t from, std::s
 
 Recording with_campaign_at(const Recording& recording, std::size_t at) {
   Recording changed = recording;
-  changed.scenario.script[at].verb = Verb::campaign;
+  changed.scenario.script[at].set_verb(Verb::campaign);
   return changed;
 }
 

@@ -118,10 +118,6 @@ Recording without_upgrades(const Recording& recording);
 /// All nodes start in the version of this build.
 Recording without_starting_versions(const Recording& recording);
 
-/// Messages are found by their bytes, or else the newest is taken. Their numbers mean little in a
-/// run that has other steps.
-Recording with_newest_messages(const Recording& recording);
-
 /// In steps [from, to) clients send their commands to the leader.
 Recording with_leader_asked(const Recording& recording, std::size_t from, std::size_t to);
 

@@ -9,6 +9,8 @@
 namespace snowflk::sim::search {
 namespace {
 
+using scenario::RequestArgs;
+
 bool is_numeral(const std::string& word) {
   return !word.empty() && word.find_first_not_of("-0123456789") == std::string::npos;
 }
@@ -23,18 +25,13 @@ struct Simpler {
 /// The arguments of an operator's command name nodes and directories, so they must stay.
 bool is_of_client(const scenario::Step& step) {
   if (step.verb != scenario::Verb::propose) return false;
-  return !step.words.front().starts_with("RAFT.") && !step.words.front().starts_with("raft.");
-}
-
-std::vector<Bytes> args_of(const std::vector<std::string>& words) {
-  std::vector<Bytes> args;
-  for (const std::string& word : words) args.push_back(as_bytes(word));
-  return args;
+  const std::string& name = step.args<RequestArgs>().command.front();
+  return !name.starts_with("RAFT.") && !name.starts_with("raft.");
 }
 
 /// How many words stand before the command of a call in a session.
 std::size_t wrapping_of(const std::vector<std::string>& words) {
-  return words.size() - kv::without_session(args_of(words)).size();
+  return words.size() - kv::without_session(scenario::byte_views(words)).size();
 }
 
 /// Calls `visit` with each argument of each command of a client.
@@ -42,7 +39,7 @@ template <class Script, class Visit>
 void for_each_argument(Script& script, const Visit& visit) {
   for (auto& step : script) {
     if (!is_of_client(step)) continue;
-    for (std::size_t at = 1; at < step.words.size(); ++at) visit(step.words[at]);
+    for (auto& word : std::span{step.template args<RequestArgs>().command}.subspan(1)) visit(word);
   }
 }
 
@@ -56,13 +53,13 @@ Recording with_short_words(const Recording& recording, std::size_t from, std::si
   for (scenario::Step& step : std::span{changed.scenario.script}.subspan(from, to - from)) {
     if (!is_of_client(step)) continue;
     for (const std::size_t spared : {bytes, kNameBytesMax}) {
-      std::vector<std::string> words = step.words;
+      std::vector<std::string> words = step.args<RequestArgs>().command;
       for (std::string& word : std::span{words}.subspan(wrapping_of(words) + 1)) {
         if (word.size() > spared) word.resize(bytes);
       }
       std::vector<std::byte> payload;
-      if (!service.encode(args_of(words), payload)) continue;
-      step.words = std::move(words);
+      if (!service.encode(scenario::byte_views(words), payload)) continue;
+      step.args<RequestArgs>().command = std::move(words);
       break;
     }
   }
@@ -71,7 +68,9 @@ Recording with_short_words(const Recording& recording, std::size_t from, std::si
 
 Recording with_separate_clients(const Recording& recording) {
   Recording changed = recording;
-  for (scenario::Step& step : changed.scenario.script) step.client = 0;
+  for (scenario::Step& step : changed.scenario.script) {
+    if (auto* request = step.args_if<RequestArgs>()) request->client = 0;
+  }
   return changed;
 }
 
@@ -79,8 +78,8 @@ Recording without_sessions(const Recording& recording) {
   Recording plain = recording;
   for (scenario::Step& step : plain.scenario.script) {
     if (step.verb != scenario::Verb::propose) continue;
-    step.words.erase(step.words.begin(),
-                     step.words.begin() + static_cast<std::ptrdiff_t>(wrapping_of(step.words)));
+    auto& words = step.args<RequestArgs>().command;
+    words.erase(words.begin(), words.begin() + static_cast<std::ptrdiff_t>(wrapping_of(words)));
   }
   return plain;
 }
@@ -90,9 +89,11 @@ std::optional<Recording> without_write_before_tokens(const Recording& recording,
   Recording shorter = without_steps(recording, at, at + 1);
   bool has_token = false;
   for (scenario::Step& step : std::span{shorter.scenario.script}.subspan(at)) {
-    for (std::size_t word = 2; word < step.words.size(); ++word) {
-      if (step.words[word - 2] != "UNCHANGED") continue;
-      std::string& digits = step.words[word];
+    auto* request = step.args_if<RequestArgs>();
+    if (request == nullptr) continue;
+    for (std::size_t word = 2; word < request->command.size(); ++word) {
+      if (request->command[word - 2] != "UNCHANGED") continue;
+      std::string& digits = request->command[word];
       i64 number = 0;
       std::from_chars(digits.data(), digits.data() + digits.size(), number);
       kv::WatchToken token = kv::WatchToken::of(std::max<i64>(number, 0));

@@ -7,6 +7,8 @@
 
 namespace snowflk::sim::search {
 
+using scenario::FailArgs;
+using scenario::FinishArgs;
 using scenario::Step;
 using scenario::Verb;
 
@@ -26,28 +28,31 @@ std::size_t last_done_before(const std::vector<Step>& script, std::size_t crash,
 /// then on, or the next write fails. That need not be the same operation: the node halts after any.
 Step as_order(const Step& finish) {
   Step order = finish;
-  const bool full = finish.error == name_of(bitcask::DiskError::no_space);
-  order.verb = full ? Verb::fill : Verb::fail;
-  if (!full) order.operation = name_of(DiskActionKind::write);
-  order.error.clear();
-  order.lane.clear();
+  const bool full = finish.args<FinishArgs>().error == name_of(bitcask::DiskError::no_space);
+  order.set_verb(full ? Verb::fill : Verb::fail);
+  if (!full) order.args<FailArgs>().operation = name_of(DiskActionKind::write);
   return order;
 }
 
-/// Appends `step`. If it holds all disks, that of `node` is released again.
+/// Appends the equivalent of `step` for a schedule that no longer drives the disk of `node`.
 void add_with_free_disk(std::vector<Step>& script, const Step& step, u32 node) {
+  if (is_at(step, Verb::finish, node)) {
+    if (!step.args<FinishArgs>().error.empty()) script.push_back(as_order(step));
+    return;
+  }
   script.push_back(step);
-  const bool holds_all = step.verb == Verb::by_hand && std::ranges::count(step.words, "disks") != 0;
+  const bool holds_all = step.verb == Verb::by_hand &&
+                         std::ranges::count(step.args<scenario::ByHandArgs>().kinds, "disks") != 0;
   if (holds_all) script.push_back(step_of(Verb::release_disk, node, VirtualTime{}));
 }
 
 /// The number of successive `finish` steps of one node, from `at` on, that do not fail.
 std::size_t finishes_from(const std::vector<Step>& script, std::size_t at) {
-  if (script[at].verb != Verb::finish || script[at].all) return 0;
+  if (script[at].verb != Verb::finish || script[at].args<FinishArgs>().all) return 0;
   const u32 node = script[at].nodes[0].number;
   std::size_t end = at;
   while (end < script.size() && is_at(script[end], Verb::finish, node) &&
-         script[end].error.empty()) {
+         script[end].args<FinishArgs>().error.empty()) {
     end += 1;
   }
   return end - at;
@@ -55,14 +60,13 @@ std::size_t finishes_from(const std::vector<Step>& script, std::size_t at) {
 
 /// One step for the `count` `finish` steps from `at` on.
 Step one_finish(const std::vector<Step>& before, std::size_t at, std::size_t count) {
-  const bool is_one_lane =
-      std::all_of(before.begin() + static_cast<std::ptrdiff_t>(at),
-                  before.begin() + static_cast<std::ptrdiff_t>(at + count),
-                  [&](const Step& step) { return step.lane == before[at].lane; });
   Step all = before[at];
-  all.all = true;
-  all.operation.clear();
-  if (!is_one_lane) all.lane.clear();
+  auto& args = all.args<FinishArgs>();
+  args.all = true;
+  args.operation.clear();
+  for (const Step& step : std::span{before}.subspan(at, count)) {
+    if (step.args<FinishArgs>().lane != args.lane) args.lane.clear();
+  }
   return all;
 }
 
@@ -84,11 +88,7 @@ Recording with_disk_by_itself(const Recording& recording, u32 node, bool holds) 
   for (std::size_t at = 0; at <= before.size(); ++at) {
     for (Step& step : inserted[at]) after.push_back(std::move(step));
     if (at == before.size()) break;
-    if (!is_at(before[at], Verb::finish, node)) {
-      add_with_free_disk(after, before[at], node);
-    } else if (!before[at].error.empty()) {
-      after.push_back(as_order(before[at]));
-    }
+    add_with_free_disk(after, before[at], node);
   }
   return changed;
 }
@@ -100,7 +100,9 @@ Recording with_disk_held_from(const Recording& recording, u32 node, std::size_t 
   steps.push_back(step_of(Verb::release_disk, node, VirtualTime{}));
   for (std::size_t at = 0; at < script.size(); ++at) {
     if (at == from) steps.push_back(step_of(Verb::hold_disk, node, VirtualTime{}));
-    if (at < from && is_at(script[at], Verb::finish, node) && script[at].error.empty()) continue;
+    if (at < from && is_at(script[at], Verb::finish, node) &&
+        script[at].args<FinishArgs>().error.empty())
+      continue;
     steps.push_back(script[at]);
   }
   script = std::move(steps);
@@ -112,13 +114,7 @@ Recording with_disk_released_from(const Recording& recording, u32 node, std::siz
   auto& script = changed.scenario.script;
   std::vector<Step> steps{script.begin(), script.begin() + static_cast<std::ptrdiff_t>(from)};
   steps.push_back(step_of(Verb::release_disk, node, VirtualTime{}));
-  for (std::size_t at = from; at < script.size(); ++at) {
-    if (!is_at(script[at], Verb::finish, node)) {
-      add_with_free_disk(steps, script[at], node);
-    } else if (!script[at].error.empty()) {
-      steps.push_back(as_order(script[at]));
-    }
-  }
+  for (std::size_t at = from; at < script.size(); ++at) add_with_free_disk(steps, script[at], node);
   script = std::move(steps);
   return changed;
 }
@@ -134,11 +130,9 @@ Recording with_disks_by_themselves(const Recording& recording, bool holds) {
 Recording with_any_reads(const Recording& recording, std::size_t from, std::size_t to) {
   Recording changed = recording;
   for (std::size_t at = from; at < to; ++at) {
-    Step& step = changed.scenario.script[at];
-    if (step.verb != Verb::fail || step.operation != name_of(DiskActionKind::read)) continue;
-    step.file.clear();
-    step.byte = 0;
-    step.bytes = std::min<u64>(step.bytes, 1);
+    auto* failure = changed.scenario.script[at].args_if<FailArgs>();
+    if (failure == nullptr || failure->operation != name_of(DiskActionKind::read)) continue;
+    *failure = {.operation = failure->operation, .length = std::min<u64>(failure->length, 1)};
   }
   return changed;
 }

@@ -9,6 +9,7 @@
 
 namespace snowflk::sim::search {
 
+using scenario::ByHandArgs;
 using scenario::Step;
 using scenario::Verb;
 
@@ -17,7 +18,9 @@ namespace {
 bool holds_disk(const Recording& recording, u32 node, std::size_t before) {
   bool held = has_by_hand(recording, "disks");
   for (const Step& step : std::span{recording.scenario.script}.first(before)) {
-    if (step.verb == Verb::by_hand) held = std::ranges::count(step.words, "disks") != 0;
+    if (step.verb == Verb::by_hand) {
+      held = std::ranges::count(step.args<ByHandArgs>().kinds, "disks") != 0;
+    }
     if (is_at(step, Verb::hold_disk, node)) held = true;
     if (is_at(step, Verb::release_disk, node)) held = false;
   }
@@ -28,7 +31,7 @@ bool holds_disk(const Recording& recording, u32 node, std::size_t before) {
 std::vector<std::string> by_hand_at(const Recording& recording, std::size_t before) {
   std::vector<std::string> words = recording.scenario.by_hand;
   for (const Step& step : std::span{recording.scenario.script}.first(before)) {
-    if (step.verb == Verb::by_hand) words = step.words;
+    if (step.verb == Verb::by_hand) words = step.args<ByHandArgs>().kinds;
   }
   return words;
 }
@@ -37,7 +40,7 @@ std::vector<std::string> by_hand_at(const Recording& recording, std::size_t befo
 /// leave each disk as it was.
 void insert_by_hand(Recording& recording, std::size_t at, std::vector<std::string> words) {
   auto& script = recording.scenario.script;
-  std::vector<Step> steps(1);
+  std::vector<Step> steps{Step{Verb::by_hand}};
   for (u32 node = 1; node <= recording.scenario.nodes; ++node) {
     if (!holds_disk(recording, node, at)) steps.push_back(step_of(Verb::release_disk, node, {}));
   }
@@ -47,8 +50,7 @@ void insert_by_hand(Recording& recording, std::size_t at, std::vector<std::strin
   } else {
     words.emplace_back("disks");
   }
-  steps[0].verb = Verb::by_hand;
-  steps[0].words = std::move(words);
+  steps[0].args<ByHandArgs>().kinds = std::move(words);
   steps[0].not_before = script[at - 1].not_before;
   script.insert(script.begin() + static_cast<std::ptrdiff_t>(at), steps.begin(), steps.end());
 }
@@ -80,7 +82,7 @@ Recording with_free_start(const Recording& recording, std::string_view what, std
   for (std::size_t at = 0; at < until; ++at) {
     Step& step = script[at];
     if (what == "reads" ? step.verb == Verb::finish_read : is_message(step)) gone.push_back(at);
-    if (step.verb == Verb::by_hand) std::erase(step.words, what);
+    if (step.verb == Verb::by_hand) std::erase(step.args<ByHandArgs>().kinds, what);
   }
   insert_by_hand(changed, until, by_hand_at(recording, until));
   remove_steps_but_their_waits(changed, gone);
@@ -109,7 +111,7 @@ Recording with_timers_from(const Recording& recording, std::size_t from) {
       std::remove_if(begin, script.end(), [](const Step& step) { return step.verb == Verb::wake; }),
       script.end());
   for (Step& step : std::span{script}.subspan(from)) {
-    if (step.verb == Verb::by_hand) std::erase(step.words, "timers");
+    if (step.verb == Verb::by_hand) std::erase(step.args<ByHandArgs>().kinds, "timers");
   }
   if (from == 0) {
     changed.scenario.by_hand = std::move(by_hand);
@@ -127,9 +129,8 @@ Recording with_nothing_by_hand(const Recording& recording) {
   Recording changed = with_disks_by_themselves(recording, false);
   changed.scenario.by_hand.clear();
   auto& script = changed.scenario.script;
-  Step end;
-  end.verb = run;
-  end.span = seconds(3);
+  Step end{run};
+  end.args<scenario::IntervalArgs>().interval = seconds(3);
   end.not_before = script.back().not_before;
   script.push_back(end);
   std::vector<std::size_t> gone;
@@ -143,7 +144,7 @@ Recording with_nothing_by_hand(const Recording& recording) {
 Recording with_free_end(const Recording& recording, std::size_t from) {
   const auto& script = recording.scenario.script;
   Recording changed = without_steps(recording, from, script.size());
-  changed.scenario.script.emplace_back().verb = Verb::by_hand;
+  changed.scenario.script.emplace_back(Verb::by_hand);
   std::ranges::move(with_nothing_by_hand(without_steps(recording, 0, from)).scenario.script,
                     std::back_inserter(changed.scenario.script));
   return changed;
@@ -153,11 +154,10 @@ Recording with_compaction(const Recording& recording, std::size_t at) {
   Recording changed = recording;
   auto& script = changed.scenario.script;
   if (at == script.size() && !by_hand_at(recording, at).empty()) {
-    script.emplace_back().verb = Verb::by_hand;
+    script.emplace_back(Verb::by_hand);
     at += 1;
   }
-  Step& compact = *script.emplace(script.begin() + static_cast<std::ptrdiff_t>(at));
-  compact.verb = Verb::compact;
+  Step& compact = *script.emplace(script.begin() + static_cast<std::ptrdiff_t>(at), Verb::compact);
   compact.all_nodes = true;
   changed.options.node.compacts_on_request = true;
   return changed;

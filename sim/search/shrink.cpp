@@ -10,6 +10,8 @@
 
 namespace snowflk::sim::search {
 
+using scenario::CrashArgs;
+using scenario::RequestArgs;
 using scenario::Scenario;
 using scenario::Step;
 using scenario::Verb;
@@ -218,7 +220,7 @@ class Shrinker {
     best_.begin("operations under way at a crash");
     for (std::size_t at = size(); at > 0 && !exhausted(); --at) {
       if (at > size() || !is_end(best_->scenario.script[at - 1].verb)) continue;
-      if (best_->scenario.script[at - 1].under_way.empty()) continue;
+      if (best_->scenario.script[at - 1].args<CrashArgs>().in_flight_lane.empty()) continue;
       best_.adopt_first(1, [&](u64) { return with_all_under_way_at(*best_, at - 1); });
     }
   }
@@ -264,19 +266,24 @@ class Shrinker {
     while (best_.attempt("simpler arguments", simpler_arguments(*best_))) drop_steps(1);
   }
 
+  /// Rewrites the whole script at once, or else each applicable step, from the last to the first.
+  void rewrite_all_or_each(Recording (*rewrite)(const Recording&, std::size_t from, std::size_t to),
+                           bool (*applies)(const Step&)) {
+    if (best_.adopt_first(1, [&](u64) { return rewrite(*best_, 0, size()); })) return;
+    for (std::size_t at = size(); at > 0 && !exhausted(); --at) {
+      if (at > size() || !applies(best_->scenario.script[at - 1])) continue;
+      best_.adopt_first(1, [&](u64) { return rewrite(*best_, at - 1, at); });
+    }
+  }
+
   /// Lets any read fail in place of a certain one: for all steps, or else for as many as possible.
   void loosen_reads() {
     best_.begin("any reads");
     const auto is_certain = [](const Step& step) {
-      return step.verb == Verb::fail && !step.file.empty();
+      return step.verb == Verb::fail && !step.args<scenario::FailArgs>().file.empty();
     };
     if (std::ranges::none_of(best_->scenario.script, is_certain)) return;
-    if (!best_.adopt_first(1, [&](u64) { return with_any_reads(*best_, 0, size()); })) {
-      for (std::size_t at = size(); at > 0 && !exhausted(); --at) {
-        if (at > size() || !is_certain(best_->scenario.script[at - 1])) continue;
-        best_.adopt_first(1, [&](u64) { return with_any_reads(*best_, at - 1, at); });
-      }
-    }
+    rewrite_all_or_each(with_any_reads, is_certain);
   }
 
   void shrink_caches() {
@@ -303,8 +310,11 @@ class Shrinker {
     best_.begin("short words");
     for (std::size_t at = size(); at > 0 && !exhausted(); --at) {
       for (const std::size_t bytes : {kWordBytesLeast, kWordBytesShort}) {
+        const auto* request = best_->scenario.script[at - 1].args_if<RequestArgs>();
+        if (request == nullptr) break;
         Recording shorter = with_short_words(*best_, at - 1, at, bytes);
-        if (shorter.scenario.script[at - 1].words == best_->scenario.script[at - 1].words) continue;
+        const auto& shortened = shorter.scenario.script[at - 1].args<RequestArgs>();
+        if (shortened.command == request->command) continue;
         if (best_.adopt_first(1, [&](u64) { return shorter; })) break;
         if (at > size()) break;
       }
@@ -315,23 +325,16 @@ class Shrinker {
   /// Sends all requests to the current leader, or else as many as possible.
   void ask_leaders() {
     best_.begin("requests to the leader");
-    if (best_.adopt_first(1, [&](u64) { return with_leader_asked(*best_, 0, size()); })) return;
-    for (std::size_t at = size(); at > 0 && !exhausted(); --at) {
-      if (at > size() || best_->scenario.script[at - 1].verb != Verb::propose) continue;
-      if (best_->scenario.script[at - 1].nodes.empty()) continue;
-      best_.adopt_first(1, [&](u64) { return with_leader_asked(*best_, at - 1, at); });
-    }
+    rewrite_all_or_each(with_leader_asked, [](const Step& step) {
+      return step.verb == Verb::propose && !step.nodes.empty();
+    });
   }
 
   /// Removes all waits, or else as many as possible.
   void drop_waits() {
     best_.begin("less waiting");
-    if (!best_.adopt_first(1, [&](u64) { return without_waits(*best_, 0, size()); })) {
-      for (std::size_t at = size(); at > 0 && !exhausted(); --at) {
-        if (at > size() || best_->scenario.script[at - 1].not_before == VirtualTime{}) continue;
-        best_.adopt_first(1, [&](u64) { return without_waits(*best_, at - 1, at); });
-      }
-    }
+    const auto waits = [](const Step& step) { return step.not_before != VirtualTime{}; };
+    rewrite_all_or_each(without_waits, waits);
   }
 
   /// Makes the script plainer in ways that need not remove a step. True: something changed.

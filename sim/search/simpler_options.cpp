@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "sim/base/protocol_options.hpp"
-#include "sim/scenario/coverage/fault_report.hpp"
 #include "sim/scenario/file/defaults.hpp"
+#include "sim/scenario/run/fault_report.hpp"
 
 namespace snowflk::sim::search {
 namespace {

@@ -9,8 +9,7 @@
 namespace snowflk::sim::search {
 
 inline scenario::Step step_of(scenario::Verb verb, u32 node, VirtualTime at) {
-  scenario::Step step;
-  step.verb = verb;
+  scenario::Step step{verb};
   step.nodes.push_back(scenario::NodeRef{.number = node, .name = {}});
   step.not_before = at;
   return step;
@@ -29,6 +28,12 @@ inline bool is_end(scenario::Verb verb) {
 inline bool is_message(const scenario::Step& step) {
   using scenario::Verb;
   return step.verb == Verb::deliver || step.verb == Verb::duplicate || step.verb == Verb::exchange;
+}
+
+/// The message type that the step selects; empty if its verb has none.
+inline std::string_view message_type(const scenario::Step& step) {
+  const auto* message = step.args_if<scenario::MessageArgs>();
+  return message == nullptr ? std::string_view{} : message->type;
 }
 
 /// Whether the step names `node`, also as an end of a link.

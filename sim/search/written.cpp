@@ -19,13 +19,10 @@ using scenario::Verb;
 
 namespace {
 
-void say_which(Step& step, const scenario::PickedMessage& picked) {
-  step.frame = 0;
-  step.newest = false;
-  step.number = 1;
-  if (picked.place == 1) return;
-  step.newest = picked.place == picked.of;
-  if (!step.newest) step.number = picked.place;
+void say_which(scenario::MessageArgs& message, const scenario::PickedMessage& picked) {
+  message.frame = 0;
+  message.newest = picked.place != 1 && picked.place == picked.of;
+  message.number = message.newest ? 1 : picked.place;
 }
 
 /// Who leads when a run ends: "n3 leads term 2", one line for each.
@@ -99,13 +96,13 @@ Recording as_written(const Recording& recording, Effort& effort) {
     script[at].not_before = VirtualTime{};
   }
   for (const scenario::PickedMessage& picked : result.picked) {
-    say_which(script[picked.step], picked);
+    say_which(script[picked.step].args<scenario::MessageArgs>(), picked);
   }
   // A file cannot name a proposal that is gone.
   for (const std::size_t at : result.steps_passed_over) {
     if (script[at].verb != Verb::give_up) continue;
-    script[at].verb = Verb::run;
-    script[at].span = std::exchange(script[at].after, {});
+    script[at].set_verb(Verb::run);
+    script[at].args<scenario::IntervalArgs>().interval = std::exchange(script[at].after, {});
   }
   return written;
 }

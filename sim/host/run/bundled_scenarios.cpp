@@ -23,7 +23,7 @@ bool needs_keys(const sim::scenario::Scenario& scenario) {
   if (workload != nullptr && workload->find("value_bytes") != nullptr) return true;
   return !scenario.start.empty() || std::ranges::any_of(scenario.expect, of_values) ||
          std::ranges::any_of(scenario.script, [&](const sim::scenario::Step& step) {
-           return std::ranges::any_of(step.claims, of_values);
+           return std::ranges::any_of(step.claims(), of_values);
          });
 }
 

@@ -24,7 +24,7 @@ std::string_view fate_without(const Failure& without, const Failure& failure) {
 std::string step_text(const Loaded& loaded, std::size_t at) {
   sim::scenario::Step step = loaded.scenario.script[at];
   step.note.clear();
-  if (step.claims.empty()) return sim::scenario::write_step(step);
+  if (step.claims().empty()) return sim::scenario::write_step(step);
   const auto plain = sim::scenario::plain_json(loaded.text);
   SNOWFLK_ASSERT(plain.has_value());  // It was read before.
   auto own = nlohmann::ordered_json::parse(*plain)["script"][at];

@@ -15,8 +15,7 @@ bool needs_newer_release(const Step& step, const machine::Type& type) {
   if (step.verb != Verb::propose) {
     return step.verb == Verb::change || step.verb == Verb::transfer || step.verb == Verb::call;
   }
-  std::vector<Bytes> words;
-  for (const std::string& word : step.words) words.push_back(as_bytes(word));
+  const std::vector<Bytes> words = byte_views(step.args<RequestArgs>().command);
   std::vector<std::byte> command;
   if (!kv::service_of(&type).encode(words, command)) return false;
   const machine::Replica replica{type, {.cache_bytes = 0}};
@@ -36,11 +35,6 @@ std::pair<std::string, std::string> newer_option(const WorldOptions& options) {
 }
 
 }  // namespace
-
-u32 form_of(const Scenario& scenario) {
-  const Value* form = scenario.file.find("form");
-  return form == nullptr ? 1 : static_cast<u32>(form->integer);
-}
 
 NodeTimes node_defaults(u32 form) {
   SNOWFLK_ASSERT(form >= 1 && form <= kNewestForm);

@@ -12,9 +12,6 @@ namespace snowflk::sim::scenario {
 
 inline constexpr u32 kNewestForm = 2;
 
-/// 1 if the file names no form, or if the scenario has no file.
-u32 form_of(const Scenario& scenario);
-
 /// REQUIRES: 1 <= form <= kNewestForm.
 NodeTimes node_defaults(u32 form);
 ClockOptions clock_defaults(u32 form);

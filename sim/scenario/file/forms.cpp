@@ -125,85 +125,6 @@ const Form& start_form() {
   return kForm;
 }
 
-std::vector<Key> event_counts() {
-  std::vector<Key> keys;
-  for (const std::string_view word : event_words()) {
-    keys.push_back(Key{.name = word, .shape = kNumber, .means = "How often it happened"});
-  }
-  return keys;
-}
-
-const Form& event_form() {
-  static const Form kForm{.name = "a list of events", .keys = event_counts()};
-  return kForm;
-}
-
-}  // namespace
-
-const Form& expectation_form() {
-  static const ValueShape kEvents = form_shape(event_form());
-  static const ValueShape kEventsOfNode{.kind = Kind::by_node, .element = &kEvents};
-  static const Form kForm{
-      .name = "an expectation",
-      .keys = {
-          {"role", kRolesOfNode, "The role or state of each of these nodes; of a list, any of it"},
-          {"role_not", kRolesOfNode, "Each of these nodes has another role or state than these"},
-          {"term", kNumberOfNode, "The current term of each of these nodes"},
-          {"term_min", kNumberOfNode, "The current term of each of these nodes is at least this"},
-          {"vote", kVoteOfNode,
-           "The node that each of these nodes voted for in its current term; 0: none"},
-          {"follows", kVoteOfNode,
-           "The node that each of these nodes takes for its leader; 0: none, as a leader does"},
-          {"members", kTextOfNode,
-           "The configuration of each of these nodes: \"voters n1 n2 n4 (joint with n1 n2 n3), "
-           "learners n5\", or \"removed\""},
-          {"voters", kNodesOfNode,
-           "The voters in the configuration of each of these nodes; in a joint one, the new "
-           "voters"},
-          {"joint", kFlagOfNode, "Whether the configuration of each of these nodes is joint"},
-          {"leases", kNumber, "How many nodes have a lease now"},
-          {"log", kLogOfNode, "The terms of all entries of each of these nodes, from index 1 on"},
-          {"first_index", kNumberOfNode,
-           "The index at which the log of each of these nodes begins"},
-          {"last_index", kNumberOfNode, "The index of the last entry of each of these nodes"},
-          {"commit", kNumberOfNode, "The commit index of each of these nodes"},
-          {"commit_min", kNumberOfNode, "The commit index of each of these nodes is at least this"},
-          {"commit_max", kNumberOfNode, "The commit index of each of these nodes is at most this"},
-          {"applied", kNumberOfNode,
-           "The index of the last entry that each of these nodes has applied"},
-          {"value", kValues,
-           "The value of each of these keys on every node that is up; null: none"},
-          {"value_at", kValuesOfNode, "The values of keys on each of these nodes; null: none"},
-          {"state", kFields,
-           "These fields of the state of a user's type, on every member that is up"},
-          {"state_at", kFieldsOfNode, "The fields of that state on each of these nodes"},
-          {"reply", kReplies,
-           "The reply to each of these proposals; null: nil; a list or an object: all its elements "
-           "or fields"},
-          {"outcome", kOutcomes, "How each of these proposals ended"},
-          {"leader", kVoter, "The leader of the latest term that has one; 0: no node leads"},
-          {"leaders", kNumber, "How many nodes lead now, each in a term of its own"},
-          {"logs_equal", kBoolean, "Whether all members that are up have the same log"},
-          {"term_max", kNumberOfAll,
-           "No node, or none of these nodes, is in a later term than this"},
-          {"leaders_per_term_max", kNumber, "No term had more leaders than this"},
-          {"elections_max", kNumber,
-           "No more elections than this were started so far, by all nodes together"},
-          {"leaderships_max", kNumber, "No more elections than this were won so far"},
-          {"events_min", kEvents,
-           "These events happened at least this often so far, at all nodes together"},
-          {"events_max", kEvents,
-           "These events happened at most this often so far, at all nodes together"},
-          {"events_min_at", kEventsOfNode,
-           "These events happened at least this often at each of these nodes"},
-          {"events_max_at", kEventsOfNode,
-           "These events happened at most this often at each of these nodes"},
-      }};
-  return kForm;
-}
-
-namespace {
-
 const Form& crash_point_form() {
   static const Form kForm{
       .name = "a crash point",
@@ -249,10 +170,6 @@ ValueShape options_shape(std::string_view name) {
   static const Form kForm = options_form<Options>(name);
   return form_shape(kForm);
 }
-
-}  // namespace
-
-namespace {
 
 std::vector<Key> with_scope_keys(std::vector<Key> keys) {
   const std::vector<Key> scope{

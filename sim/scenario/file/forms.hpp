@@ -10,7 +10,6 @@ namespace snowflk::sim::scenario {
 const Form& scenario_form();
 /// Made from verb_rows().
 const Form& step_form();
-const Form& expectation_form();
 
 /// The key of an option's field in a scenario: "loss" for "loss_ppm", "delay_min" for
 /// "delay_min_ns".

@@ -10,13 +10,13 @@
 #include "sim/scenario/deviations.hpp"
 #include "sim/scenario/file/defaults.hpp"
 #include "sim/scenario/file/forms.hpp"
-#include "sim/scenario/file/parse_parts.hpp"
 #include "sim/scenario/file/parse_start.hpp"
 #include "sim/scenario/file/parse_step.hpp"
 #include "sim/scenario/file/protocol_limits.hpp"
 #include "sim/scenario/file/scope_keys.hpp"
 #include "sim/scenario/syntax/padded.hpp"
 #include "sim/scenario/syntax/reference.hpp"
+#include "sim/scenario/syntax/values.hpp"
 #include "snowflk/protocol.hpp"
 
 namespace snowflk::sim::scenario {
@@ -61,20 +61,20 @@ void add_versions(const Value& file, Scenario& scenario) {
 }
 
 void add_head(const Value& file, Scenario& scenario) {
-  scenario.story = text_of(file, "story");
+  scenario.story = text_member(file, "story");
   if (const Value* nodes = file.find("nodes")) scenario.nodes = static_cast<u32>(nodes->integer);
   if (const Value* seed = file.find("seed")) scenario.seed = static_cast<u64>(seed->integer);
   scenario.swarm = flag_of(file, "swarm", false);
   if (const Value* version = file.find("generator")) {
     scenario.generator = static_cast<u32>(version->integer);
   }
-  scenario.property = text_of(file, "property");
+  scenario.property = text_member(file, "property");
   for (const ViolationKind kind :
        {ViolationKind::safety, ViolationKind::liveness, ViolationKind::linearizability}) {
-    if (text_of(file, "verdict") == name_of(kind)) scenario.verdict = kind;
+    if (text_member(file, "verdict") == name_of(kind)) scenario.verdict = kind;
   }
   for (const Mode mode : kModes) {
-    if (text_of(file, "mode") == name_of(mode)) scenario.mode = mode;
+    if (text_member(file, "mode") == name_of(mode)) scenario.mode = mode;
   }
   scenario.heal = flag_of(file, "heal", true);
   scenario.recorded = flag_of(file, "recorded", false);
@@ -183,7 +183,7 @@ std::optional<ParseError> wrong_compaction(const Scenario& scenario, const World
   if (options.node.compacts_on_request) return std::nullopt;
   for (const auto* steps : {&scenario.compacted, &scenario.script}) {
     for (const Step& step : *steps) {
-      if (step.up_to == 0) continue;
+      if (step.verb != Verb::compact || step.args<CompactArgs>().up_to == 0) continue;
       return ParseError{
           .line = step.line,
           .path = step.path,

@@ -5,9 +5,8 @@
 #include <fmt/format.h>
 
 #include "core/wire/number.hpp"
-#include "sim/scenario/file/defaults.hpp"
-#include "sim/scenario/file/parse_parts.hpp"
 #include "sim/scenario/syntax/reference.hpp"
+#include "sim/scenario/syntax/values.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {
@@ -73,13 +72,13 @@ std::optional<ParseError> add_start(const Value& file, Scenario& scenario) {
     }
     const Value* snapshot = state.find("snapshot");
     if (snapshot == nullptr) continue;
-    Step& step = scenario.compacted.emplace_back();
-    step.verb = Verb::compact;
+    Step& step = scenario.compacted.emplace_back(Verb::compact);
     step.nodes.push_back({.number = node, .name = {}});
-    step.up_to = static_cast<u64>(snapshot->integer);
+    const auto up_to = static_cast<u64>(snapshot->integer);
+    step.args<CompactArgs>().up_to = up_to;
     step.path = path + ".snapshot";
     step.line = snapshot->line;
-    if (step.up_to > std::min<u64>(log.commit_index.value, log.entry_terms.size())) {
+    if (up_to > std::min<u64>(log.commit_index.value, log.entry_terms.size())) {
       return ParseError{step.line, step.path, "expected the index of a committed entry of \"log\""};
     }
   }

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "sim/scenario/file/forms.hpp"
+#include "sim/scenario/file/step_values.hpp"
 #include "sim/scenario/syntax/reference.hpp"
 #include "sim/scenario/verbs/verbs.hpp"
 
@@ -29,7 +30,7 @@ std::optional<ParseError> find_verb(const Value& value, Step& step) {
     }
     row = &candidate;
   }
-  if (row != nullptr) step.verb = row->verb;
+  if (row != nullptr) step.set_verb(row->verb);
   for (const std::string& key : value.keys) {
     if (std::ranges::find(keys_of_every_step(), key, &StepKey::name) !=
         keys_of_every_step().end()) {
@@ -51,7 +52,7 @@ void read_values(const Value& value, std::span<const StepKey> keys, Step& step) 
 
 /// Checks what the form of a step cannot.
 std::optional<ParseError> wrong_use(const StepText& text) {
-  const std::string& as = text.step.as;
+  const std::string as = text_member(text.value, "as");
   if (parse_node_number(as) || as == kAllNodes || as == kAnyNode) {
     return text.error("as", fmt::format("\"{}\" cannot be a name", as));
   }
@@ -78,13 +79,14 @@ std::expected<Step, ParseError> parse_step(const Value& value, const std::string
   if (auto wrong = wrong_use({.value = value, .step = step, .names = names})) {
     return std::unexpected(*wrong);
   }
-  if (step.as.empty()) return step;
+  const std::string name = text_member(value, "as");
+  if (name.empty()) return step;
   const bool names_node = step.verb == Verb::until;
-  if (!names_node && is_proposal(names, step.as)) {
+  if (!names_node && is_proposal(names, name)) {
     return std::unexpected(StepText{value, step, names}.error(
-        "as", fmt::format("an earlier proposal is named \"{}\" already", step.as)));
+        "as", fmt::format("an earlier proposal is named \"{}\" already", name)));
   }
-  (names_node ? names.of_nodes : names.of_replies).push_back(step.as);
+  (names_node ? names.of_nodes : names.of_replies).push_back(name);
   return step;
 }
 

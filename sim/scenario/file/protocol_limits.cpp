@@ -26,21 +26,25 @@ constexpr auto kProtocolVerbs = [] {
 /// The key of the step that needs whole nodes; empty: none does.
 std::string_view key_for_whole_nodes(const Step& step) {
   if (std::ranges::count(kProtocolVerbs, step.verb) == 0) return name_of(step.verb);
-  if (!step.error.empty()) return "error";
-  if (step.keep.contains('1')) return "keep";
-  if (step.bootstrap) return "bootstrap";
-  if (step.wrong_members) return "wrong_members";
-  return step.how.starts_with("disk_") ? step.how : std::string_view{};
+  if (step.verb == Verb::finish && !step.args<FinishArgs>().error.empty()) return "error";
+  if (step.verb == Verb::power_cut && step.args<CrashArgs>().keep.contains('1')) return "keep";
+  if (step.verb == Verb::restart && step.args<RestartArgs>().bootstrap) return "bootstrap";
+  if (step.verb == Verb::restart && step.args<RestartArgs>().wrong_members) return "wrong_members";
+  if (step.verb != Verb::leave_out) return {};
+  const std::string_view fault = step.args<LeaveOutArgs>().fault;
+  return fault.starts_with("disk_") ? fault : "";
 }
 
 /// The key of the step that needs core/raft or its messages.
 std::string_view key_for_core_raft(const Step& step) {
-  if (!step.pre_vote) return "pre_vote";
-  if (!step.impossible.empty()) return "impossible";
-  if (step.term) return "term";
-  if (step.last_entry) return "last_entry";
-  if (step.entries) return "entries";
-  return step.granted ? "granted" : "";
+  if (step.verb == Verb::campaign && !step.args<CampaignArgs>().pre_vote) return "pre_vote";
+  const auto* message = step.args_if<MessageArgs>();
+  if (message == nullptr) return {};
+  if (!message->impossible.empty()) return "impossible";
+  if (message->term) return "term";
+  if (message->last_entry) return "last_entry";
+  if (message->entries) return "entries";
+  return message->granted ? "granted" : "";
 }
 
 std::string needs_whole_nodes(std::string_view key) {
@@ -53,10 +57,12 @@ std::string needs_raft(std::string_view key) {
 
 std::string why_not_for_store(const Step& step, const AnyStore& store) {
   if (step.verb == Verb::campaign) return needs_raft("campaign");
-  if (step.verb == Verb::until && step.word == "leader") return needs_raft("leader");
+  if (step.verb == Verb::until && step.args<ConditionArgs>().keyword == "leader") {
+    return needs_raft("leader");
+  }
   if (step.verb != Verb::propose) return {};
   std::vector<std::byte> command;
-  const std::vector<std::string_view> words{step.words.begin(), step.words.end()};
+  const std::vector<std::string_view> words = step.args<RequestArgs>().words();
   const auto is_text = [](std::string_view word) { return printable(word) == word; };
   if (!std::ranges::all_of(words, is_text)) return "a store takes only printable text";
   const auto request =
@@ -76,7 +82,7 @@ std::string why_not(const Step& step, const AnyProtocol* raft) {
   if (const AnyStore* store = store_of(raft)) return why_not_for_store(step, *store);
   if (step.verb != Verb::propose) return {};
   std::vector<std::byte> command;
-  const std::vector<std::string_view> words{step.words.begin(), step.words.end()};
+  const std::vector<std::string_view> words = step.args<RequestArgs>().words();
   const auto call = kv::encode_command(words, command) ? register_call_in(command) : std::nullopt;
   if (call && (call->value || raft == nullptr)) return {};
   return raft == nullptr ? "a protocol node takes only GET key and SET key value"
@@ -110,7 +116,7 @@ std::optional<ParseError> beyond_protocol(const Scenario& scenario) {
     if (std::string why = why_not(step, scenario.raft); !why.empty()) {
       return ParseError{.line = step.line, .path = step.path, .text = std::move(why)};
     }
-    if (auto wrong = impossible_claim(step.claims, scenario.raft)) return wrong;
+    if (auto wrong = impossible_claim(step.claims(), scenario.raft)) return wrong;
   }
   return impossible_claim(scenario.expect, scenario.raft);
 }

@@ -5,8 +5,7 @@
 
 #include "sim/base/text/printable.hpp"
 #include "sim/check/raft/paper_rules.hpp"
-#include "sim/scenario/file/parse_parts.hpp"
-#include "sim/scenario/file/write.hpp"
+#include "sim/scenario/syntax/values.hpp"
 #include "snowflk/protocol.hpp"
 
 namespace snowflk::sim::scenario {
@@ -21,7 +20,7 @@ std::optional<ParseError> add_scope(const Value& file, Scenario& scenario) {
     return wrong_key("program",
                      fmt::format("it tests the program `{}`, and a file starts no program: "
                                  "give the command with --node",
-                                 printable(text_of(file, "program"), kShownBytes)));
+                                 printable(text_member(file, "program"), kShownBytes)));
   }
   for (const std::string_view key : {"nodes_min", "nodes_max", "stage", "waive"}) {
     if (file.find(key) == nullptr || scenario.raft != nullptr) continue;

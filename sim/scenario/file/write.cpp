@@ -6,50 +6,15 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "core/base/assert.hpp"
 #include "core/base/quantity.hpp"
-#include "core/trace/json.hpp"
 #include "sim/base/releases.hpp"
-#include "sim/base/text/json_bytes.hpp"
 #include "sim/scenario/file/forms.hpp"
 #include "sim/scenario/file/scope_keys.hpp"
-#include "sim/scenario/syntax/padded.hpp"
+#include "sim/scenario/file/step_values.hpp"
 #include "sim/scenario/verbs/verbs.hpp"
 #include "sim/swarm/swarm.hpp"
 
 namespace snowflk::sim::scenario {
-
-std::string json_text(std::string_view text) {
-  std::string out;
-  is_utf8(text) ? put_json(text, out) : trace::append_json_string(out, as_bytes(text));
-  return out;
-}
-
-std::string json_texts(const std::vector<std::string>& texts) {
-  std::vector<std::string> items;
-  items.reserve(texts.size());
-  for (const std::string& text : texts) put_padded(text, items.emplace_back());
-  return fmt::format("[{}]", fmt::join(items, ", "));
-}
-
-std::string json_of(const Value& value) {
-  std::vector<std::string> items;
-  for (std::size_t at = 0; at < value.items.size(); ++at) {
-    const std::string key = value.keys.empty() ? "" : json_text(value.keys[at]) + ": ";
-    items.push_back(key + json_of(value.items[at]));
-  }
-  switch (value.kind) {
-    case ValueKind::null: break;
-    case ValueKind::boolean: return value.boolean ? "true" : "false";
-    case ValueKind::integer: return fmt::format("{}", value.integer);
-    case ValueKind::number: return value.text;
-    case ValueKind::text: return json_text(value.text);
-    case ValueKind::list: return fmt::format("[{}]", fmt::join(items, ", "));
-    case ValueKind::object: return fmt::format("{{{}}}", fmt::join(items, ", "));
-  }
-  return "null";
-}
-
 namespace {
 
 /// The members of an object, in the order in which they are added.
@@ -191,21 +156,21 @@ std::string write_world(const Scenario& scenario, const WorldOptions& options) {
   return fmt::format("{{\n{}\n}}\n", fmt::join(lines, ",\n"));
 }
 
-std::string write_step(const Step& step) {
+std::string write_step(Step step) {
   Members members;
-  for (const StepKey& key : keys_of_every_step()) {
-    if (is_set(key, step)) members.add(key.name, write_value(key, step));
-  }
+  Step defaults{step.verb};
+  const auto add_if_set = [&](const StepKey& key) {
+    std::string value = write_value(key, step);
+    if (value != write_value(key, defaults)) members.add(key.name, std::move(value));
+  };
+  for (const StepKey& key : keys_of_every_step()) add_if_set(key);
   if (step.verb == Verb::none) return members.object();
   const VerbRow& row = row_of(step.verb);
   members.add(row.key.name, write_value(row.key, step));
   for (const std::string_view name : row.needs) {
     members.add(name, write_value(key_beside_verb(name), step));
   }
-  for (const std::string_view name : row.may_have) {
-    const StepKey& key = key_beside_verb(name);
-    if (is_set(key, step)) members.add(name, write_value(key, step));
-  }
+  for (const std::string_view name : row.may_have) add_if_set(key_beside_verb(name));
   return members.object();
 }
 

@@ -3,16 +3,10 @@
 
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "sim/scenario/scenario.hpp"
 
 namespace snowflk::sim::scenario {
-
-/// As JSON writes them.
-std::string json_text(std::string_view text);
-std::string json_texts(const std::vector<std::string>& texts);
-std::string json_of(const Value& value);
 
 /// The text of `scenario` in form 1, with the `options` that differ from that form's. What a
 /// step has only in memory (not_before, frame) is left out: see search::as_written().
@@ -25,6 +19,6 @@ std::string write(const Scenario& scenario, const WorldOptions& options, std::st
 std::string write_world(const Scenario& scenario, const WorldOptions& options);
 
 /// One step as it stands in such a file. REQUIRES: it has no claims, or is written without them.
-std::string write_step(const Step& step);
+std::string write_step(Step step);
 
 }  // namespace snowflk::sim::scenario

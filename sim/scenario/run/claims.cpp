@@ -11,7 +11,6 @@
 #include "core/bitcask/format/record.hpp"
 #include "core/node/membership/member_directories.hpp"
 #include "sim/protocol/protocol_node.hpp"
-#include "sim/scenario/file/write.hpp"
 #include "sim/scenario/run/expected_value.hpp"
 #include "snowflk/any_machine.hpp"
 

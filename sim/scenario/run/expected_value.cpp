@@ -3,8 +3,7 @@
 #include <fmt/format.h>
 
 #include "core/wire/resp_reply.hpp"
-#include "sim/scenario/file/parse_parts.hpp"
-#include "sim/scenario/file/write.hpp"
+#include "sim/scenario/syntax/values.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {

@@ -9,7 +9,6 @@
 #include "sim/base/user/store_claims.hpp"
 #include "sim/check/connection_order.hpp"
 #include "sim/protocol/protocol_node.hpp"
-#include "sim/scenario/file/defaults.hpp"
 #include "sim/scenario/run/run_state.hpp"
 #include "sim/world/faults/tampering.hpp"
 #include "sim/world/state.hpp"

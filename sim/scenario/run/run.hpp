@@ -9,7 +9,7 @@
 #include "sim/check/stores/store_rules.hpp"
 #include "sim/clients/answer_counts.hpp"
 #include "sim/protocol/user_call.hpp"
-#include "sim/scenario/coverage/fault_report.hpp"
+#include "sim/scenario/run/fault_report.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/world/world.hpp"
 

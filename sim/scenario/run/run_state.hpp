@@ -50,7 +50,7 @@ struct RunParts {
   std::vector<VirtualTime> steps_began;  // before they waited
   std::vector<PickedMessage> picked;
   std::vector<OperationId> proposals;
-  std::map<u64, std::optional<OperationId>> last_of_client;  // by Step::client
+  std::map<u64, std::optional<OperationId>> last_of_client;  // by RequestArgs::client
 
   // Of the scenario's deviations:
   std::size_t forks_done = 0;

@@ -68,31 +68,32 @@ bool differs(const std::optional<T>& wanted, const std::optional<T>& found) {
 
 }  // namespace
 
-bool has_traits(Bytes frame, const Step& step) {
-  if (!step.term && !step.last_entry && !step.entries && !step.granted) return true;
+bool has_traits(Bytes frame, const MessageArgs& wanted) {
+  if (!wanted.term && !wanted.last_entry && !wanted.entries && !wanted.granted) return true;
   if (!wire::frame_kind(frame)) return false;  // of a newer version
   const auto read = wire::decode(peek_cluster(frame), frame, wire::frame_minor(frame).value_or(0));
   if (!read) return false;
   const Traits found =
       std::visit([](const auto& message) { return traits_of(message); }, read->body);
-  return !differs(step.term, found.term) && !differs(step.last_entry, found.last_entry) &&
-         !differs(step.entries, found.entries) && !differs(step.granted, found.granted);
+  return !differs(wanted.term, found.term) && !differs(wanted.last_entry, found.last_entry) &&
+         !differs(wanted.entries, found.entries) && !differs(wanted.granted, found.granted);
 }
 
 std::optional<ParseError> wrong_traits(const StepText& text) {
+  const auto& wanted = text.step.args<MessageArgs>();
   for (const std::string_view key : kTraitKeys) {
-    if (!text.has(key) || text.names.raft != nullptr || may_have(text.step.word, key)) continue;
-    return text.error(key, fmt::format("no {} has \"{}\"", text.step.word, key));
+    if (!text.has(key) || text.names.raft != nullptr || may_have(wanted.type, key)) continue;
+    return text.error(key, fmt::format("no {} has \"{}\"", wanted.type, key));
   }
   return std::nullopt;
 }
 
-std::string phrase_traits(const Step& step) {
+std::string phrase_traits(const MessageArgs& wanted) {
   std::string phrase;
-  if (step.term) phrase += fmt::format(" of term {}", *step.term);
-  if (step.last_entry) phrase += fmt::format(" up to entry {}", *step.last_entry);
-  if (step.entries) phrase += *step.entries ? " with entries" : " without entries";
-  if (step.granted) phrase += *step.granted ? " that says yes" : " that says no";
+  if (wanted.term) phrase += fmt::format(" of term {}", *wanted.term);
+  if (wanted.last_entry) phrase += fmt::format(" up to entry {}", *wanted.last_entry);
+  if (wanted.entries) phrase += *wanted.entries ? " with entries" : " without entries";
+  if (wanted.granted) phrase += *wanted.granted ? " that says yes" : " that says no";
   return phrase;
 }
 

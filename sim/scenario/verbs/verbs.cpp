@@ -53,6 +53,21 @@ std::string_view name_of(Verb verb) {
   return verb == Verb::none ? std::string_view{} : row_of(verb).key.name;
 }
 
+void Step::set_verb(Verb next) {
+  verb = next;
+  args_ = verb == Verb::none ? std::any{} : row_of(verb).default_args();
+}
+
+std::span<const Claim> Step::claims() const {
+  const auto* condition = args_if<ConditionArgs>();
+  return condition == nullptr ? std::span<const Claim>{} : condition->claims;
+}
+
+bool Step::is_deferred_crash() const {
+  const auto* crash = args_if<CrashArgs>();
+  return crash != nullptr && !crash->trigger.empty();
+}
+
 ParseError StepText::error(std::string_view key, std::string text) const {
   const Value* at = value.find(key);
   return ParseError{.line = at == nullptr ? value.line : at->line,

@@ -16,8 +16,8 @@
 #include <vector>
 
 #include "core/base/assert.hpp"
-#include "sim/scenario/file/step_keys.hpp"
 #include "sim/scenario/run/run_state.hpp"
+#include "sim/scenario/verbs/step_keys.hpp"
 
 namespace snowflk::sim::scenario {
 
@@ -64,9 +64,10 @@ class KeyNames {
 constexpr bool always(const Step&) { return true; }
 constexpr bool never(const Step&) { return false; }
 
-struct VerbRow {
-  Verb verb = Verb::none;
-  StepKey key;             // its name, its value, and what it does
+/// The optional parts of the declaration of a verb.
+struct VerbOptions {
+  /// Where the value of the verb itself is stored.
+  StepMember (*value)(Step& step) = field<&Step::nodes>;
   KeyNames needs = {};     // keys that it must have beside it
   KeyNames may_have = {};  // keys that it may have; verb_rows() adds "optional"
   /// Checks what the form cannot; null: there is nothing more.
@@ -76,9 +77,29 @@ struct VerbRow {
   /// line, or there is none, because the story shows the step anyway.
   std::string_view story = {};
   std::string (*tell)(const RunState& run, const Step& step) = nullptr;
-  /// False: there is a violation, run.violation. It may be a mistake of the scenario.
-  bool (*act)(RunState& run, const Step& step) = nullptr;
+  /// The runner compares the world before and after the step, and reports it if nothing changed.
+  bool needs_effect = false;
 };
+
+/// Executes a step. False: there is a violation, run.violation. It may be an error in the scenario.
+using VerbHandler = bool (*)(RunState& run, const Step& step);
+
+struct VerbRow : VerbOptions {
+  Verb verb = Verb::none;
+  StepKey key;
+  VerbHandler act = nullptr;
+  std::any (*default_args)() = nullptr;
+};
+
+/// Declares a verb whose steps carry `Args`; by default they have only targets.
+template <class Args = std::monostate>
+constexpr VerbRow verb_row(Verb verb, std::string_view name, const ValueShape& shape,
+                           VerbHandler act, std::string_view description,
+                           const VerbOptions& options = {}) {
+  return {options, verb, {name, shape, options.value, description}, act, [] {
+            return std::any{Args{}};
+          }};
+}
 
 /// A row for each Verb except `none`, by topic.
 const std::vector<VerbRow>& verb_rows();

@@ -24,10 +24,11 @@ bool do_hold_disk(RunState& run, const Step& step) {
 // ---- Finish -----------------------------------------------------------------------------------
 
 std::optional<ParseError> wrong_finish(const StepText& text) {
-  if (text.step.operation == name_of(DiskActionKind::read)) {
+  const auto& wanted = text.step.args<FinishArgs>();
+  if (wanted.operation == name_of(DiskActionKind::read)) {
     return text.error("operation", "reads are finished by \"finish_read\"");
   }
-  if (text.step.all && text.has("error")) {
+  if (wanted.all && text.has("error")) {
     return text.error("error", "only one operation can fail, not \"all\"");
   }
   return std::nullopt;
@@ -42,20 +43,22 @@ std::optional<bitcask::DiskError> error_of(std::string_view word) {
 
 /// Finishes the oldest operation that fits, first in the log lane. False: none waits.
 bool finish_oldest(RunState& run, const Step& step) {
+  const auto& wanted = step.args<FinishArgs>();
   const NodeId node = node_of(run, step);
   for (const bitcask::Lane lane : kLanes) {
     const DiskTask* task = run.world.host(node).disk.waiting(lane);
     if (task == nullptr) continue;
-    if (!step.lane.empty() && step.lane != name_of(lane)) continue;
-    if (!step.operation.empty() && step.operation != name_of(task->action)) continue;
-    run.controls().finish_disk(node, lane, error_of(step.error));
+    if (!wanted.lane.empty() && wanted.lane != name_of(lane)) continue;
+    if (!wanted.operation.empty() && wanted.operation != name_of(task->action)) continue;
+    run.controls().finish_disk(node, lane, error_of(wanted.error));
     return true;
   }
   return false;
 }
 
 std::string operation_of(const Step& step) {
-  return step.operation.empty() ? "disk operation" : step.operation;
+  const auto& wanted = step.args<FinishArgs>();
+  return wanted.operation.empty() ? "disk operation" : wanted.operation;
 }
 
 // Each operation that is done may cause another. The bound ends the loop if a broken core never
@@ -65,7 +68,7 @@ bool do_finish(RunState& run, const Step& step) {
   int count = 0;
   while (count < kOperationsMax && finish_oldest(run, step)) {
     count += 1;
-    if (!step.all) return true;
+    if (!step.args<FinishArgs>().all) return true;
     if (!run.settle()) return false;
     if (run.scenario->comes_to_rest() && !come_to_rest(run)) return false;
   }
@@ -74,12 +77,13 @@ bool do_finish(RunState& run, const Step& step) {
 }
 
 std::string tell_finish(const RunState& run, const Step& step) {
-  if (step.all) {
+  const auto& wanted = step.args<FinishArgs>();
+  if (wanted.all) {
     return fmt::format("all that waits on the disk of {} is done{}", print_nodes(run, step),
-                       step.lane.empty() ? "" : fmt::format(", in lane {}", step.lane));
+                       wanted.lane.empty() ? "" : fmt::format(", in lane {}", wanted.lane));
   }
   return fmt::format("the oldest waiting {} of {} {}", operation_of(step), print_nodes(run, step),
-                     step.error.empty() ? "is done" : fmt::format("fails: {}", step.error));
+                     wanted.error.empty() ? "is done" : fmt::format("fails: {}", wanted.error));
 }
 
 std::optional<ParseError> wrong_finish_read(const StepText& text) {
@@ -88,21 +92,23 @@ std::optional<ParseError> wrong_finish_read(const StepText& text) {
 }
 
 bool do_finish_read(RunState& run, const Step& step) {
-  const auto file = bitcask::parse_file_name(step.file);
-  const u64 older = step.number - 1;
-  if (run.controls().finish_read(node_of(run, step), file, step.byte, older)) return true;
+  const auto& read = step.args<FinishReadArgs>();
+  const auto file = bitcask::parse_file_name(read.file);
+  const u64 older = read.number - 1;
+  if (run.controls().finish_read(node_of(run, step), file, read.offset, older)) return true;
   return run.mistake(
       step,
-      fmt::format("{} of {} {}{}", older == 0 ? "no read" : fmt::format("no {} reads", step.number),
+      fmt::format("{} of {} {}{}", older == 0 ? "no read" : fmt::format("no {} reads", read.number),
                   print_nodes(run, step), older == 0 ? "waits" : "wait",
-                  file ? fmt::format(" from byte {} of {}", step.byte, step.file) : ""));
+                  file ? fmt::format(" from byte {} of {}", read.offset, read.file) : ""));
 }
 
 std::string tell_finish_read(const RunState& run, const Step& step) {
+  const auto& read = step.args<FinishReadArgs>();
   return fmt::format(
       "the oldest waiting read of {} is done{}{}", print_nodes(run, step),
-      step.number == 1 ? "" : fmt::format(" after {} older ones", step.number - 1),
-      step.file.empty() ? "" : fmt::format(", from byte {} of {}", step.byte, step.file));
+      read.number == 1 ? "" : fmt::format(" after {} older ones", read.number - 1),
+      read.file.empty() ? "" : fmt::format(", from byte {} of {}", read.offset, read.file));
 }
 
 // ---- Fail -------------------------------------------------------------------------------------
@@ -111,7 +117,7 @@ std::optional<ParseError> wrong_fail(const StepText& text) {
   if (!text.has("file") && text.has("byte")) {
     return text.error("byte", "beside \"fail\", \"byte\" needs \"file\"");
   }
-  if (text.step.operation == name_of(DiskActionKind::read)) return std::nullopt;
+  if (text.step.args<FailArgs>().operation == name_of(DiskActionKind::read)) return std::nullopt;
   for (const std::string_view key : {"file", "bytes"}) {
     if (text.has(key)) {
       return text.error(key,
@@ -133,12 +139,14 @@ DiskActionKind action_of(std::string_view word) {
 }
 
 bool do_fail(RunState& run, const Step& step) {
-  const DiskActionKind action = action_of(step.operation);
+  const auto& failure = step.args<FailArgs>();
+  const DiskActionKind action = action_of(failure.operation);
   for (const NodeId node : nodes_of(run, step)) {
-    if (step.file.empty() && step.bytes == 0) {
+    if (failure.file.empty() && failure.length == 0) {
       run.controls().fail_next(node, action);
     } else {
-      run.controls().fail_read(node, bitcask::parse_file_name(step.file), step.byte, step.bytes);
+      run.controls().fail_read(node, bitcask::parse_file_name(failure.file), failure.offset,
+                               failure.length);
     }
     run.orders.push_back({.step = &step, .node = node, .trap = {}, .fails = action});
   }
@@ -146,11 +154,12 @@ bool do_fail(RunState& run, const Step& step) {
 }
 
 std::string tell_fail(const RunState& run, const Step& step) {
+  const auto& failure = step.args<FailArgs>();
   return fmt::format(
-      "the next {}{} of {} will {}", step.operation,
-      step.file.empty() ? "" : fmt::format(" from byte {} of {}", step.byte, step.file),
+      "the next {}{} of {} will {}", failure.operation,
+      failure.file.empty() ? "" : fmt::format(" from byte {} of {}", failure.offset, failure.file),
       print_nodes(run, step),
-      step.bytes == 0 ? "fail" : fmt::format("return only {} bytes", step.bytes));
+      failure.length == 0 ? "fail" : fmt::format("return only {} bytes", failure.length));
 }
 
 // ---- Space and syncs --------------------------------------------------------------------------
@@ -170,63 +179,42 @@ bool do_lie(RunState& run, const Step& step) {
 }
 
 constexpr std::array kVerbsOfDisks{
-    VerbRow{.verb = Verb::hold_disk,
-            .key = {"hold_disk", kNodes, &Step::nodes,
-                    "Disk operations of these nodes wait from now on"},
-            .story = "disk operations wait",
-            .act = do_hold_disk},
-    VerbRow{.verb = Verb::release_disk,
-            .key = {"release_disk", kNodes, &Step::nodes,
-                    "Disk operations of these nodes wait no longer"},
-            .story = "disk operations go on",
-            .act = do_hold_disk},
-    VerbRow{.verb = Verb::finish,
-            .key = {"finish", kNode, &Step::nodes,
-                    "The oldest disk operation that waits in a lane of this node is done"},
-            .may_have = {"operation", "lane", "all", "error"},
-            .wrong = wrong_finish,
-            .is_fault = [](const Step& step) { return !step.error.empty(); },
-            .tell = tell_finish,
-            .act = do_finish},
-    VerbRow{
-        .verb = Verb::finish_read,
-        .key = {"finish_read", kNode, &Step::nodes,
-                "The oldest waiting read of this node is done; with \"file\", the oldest one that "
-                "starts at \"byte\""},
-        .may_have = {"file", "byte", "number"},
-        .wrong = wrong_finish_read,
-        .tell = tell_finish_read,
-        .act = do_finish_read},
-    VerbRow{
-        .verb = Verb::fail,
-        .key = {"fail", kNode, &Step::nodes,
-                "The next disk operation of this kind fails; of reads with \"file\", the next one "
-                "that starts at \"byte\""},
-        .needs = {"operation"},
-        .may_have = {"file", "byte", "bytes"},
-        .wrong = wrong_fail,
-        .is_fault = always,
-        .tell = tell_fail,
-        .act = do_fail},
-    VerbRow{.verb = Verb::fill,
-            .key = {"fill", kNodes, &Step::nodes, "The disks of these nodes are full from now on"},
-            .is_fault = always,
-            .story = "disk full",
-            .act = do_fill},
-    VerbRow{.verb = Verb::free,
-            .key = {"free", kNodes, &Step::nodes, "The disks of these nodes have space again"},
-            .story = "disk has space again",
-            .act = do_fill},
-    VerbRow{.verb = Verb::lie,
-            .key = {"lie", kNodes, &Step::nodes,
-                    "Syncs of these nodes report success from now on, but make nothing durable"},
-            .is_fault = always,
-            .story = "syncs do nothing from now on",
-            .act = do_lie},
-    VerbRow{.verb = Verb::honest,
-            .key = {"honest", kNodes, &Step::nodes, "Syncs of these nodes make data durable again"},
-            .story = "syncs work again",
-            .act = do_lie},
+    verb_row(Verb::hold_disk, "hold_disk", kNodes, do_hold_disk,
+             "Disk operations of these nodes wait from now on",
+             {.story = "disk operations wait", .needs_effect = true}),
+    verb_row(Verb::release_disk, "release_disk", kNodes, do_hold_disk,
+             "Disk operations of these nodes wait no longer",
+             {.story = "disk operations go on", .needs_effect = true}),
+    verb_row<FinishArgs>(
+        Verb::finish, "finish", kNode, do_finish,
+        "The oldest disk operation that waits in a lane of this node is done",
+        {.may_have = {"operation", "lane", "all", "error"},
+         .wrong = wrong_finish,
+         .is_fault = [](const Step& step) { return !step.args<FinishArgs>().error.empty(); },
+         .tell = tell_finish}),
+    verb_row<FinishReadArgs>(Verb::finish_read, "finish_read", kNode, do_finish_read,
+                             "The oldest waiting read of this node is done; with \"file\", the "
+                             "oldest one that starts at \"byte\"",
+                             {.may_have = {"file", "byte", "number"},
+                              .wrong = wrong_finish_read,
+                              .tell = tell_finish_read}),
+    verb_row<FailArgs>(Verb::fail, "fail", kNode, do_fail,
+                       "The next disk operation of this kind fails; of reads with \"file\", the "
+                       "next one that starts at \"byte\"",
+                       {.needs = {"operation"},
+                        .may_have = {"file", "byte", "bytes"},
+                        .wrong = wrong_fail,
+                        .is_fault = always,
+                        .tell = tell_fail}),
+    verb_row(Verb::fill, "fill", kNodes, do_fill, "The disks of these nodes are full from now on",
+             {.is_fault = always, .story = "disk full", .needs_effect = true}),
+    verb_row(Verb::free, "free", kNodes, do_fill, "The disks of these nodes have space again",
+             {.story = "disk has space again", .needs_effect = true}),
+    verb_row(Verb::lie, "lie", kNodes, do_lie,
+             "Syncs of these nodes report success from now on, but make nothing durable",
+             {.is_fault = always, .story = "syncs do nothing from now on", .needs_effect = true}),
+    verb_row(Verb::honest, "honest", kNodes, do_lie, "Syncs of these nodes make data durable again",
+             {.story = "syncs work again", .needs_effect = true}),
 };
 
 }  // namespace

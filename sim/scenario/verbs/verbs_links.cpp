@@ -21,9 +21,9 @@ NodeOrder order_of(const std::vector<NodeId>& nodes) {
 
 u32 bit_of(NodeId node) { return 1U << (node.value - 1); }
 
-ReleaseOrder release_order(const Step& step) {
-  if (step.order == "kept") return ReleaseOrder::kept;
-  if (step.order == "reversed") return ReleaseOrder::reversed;
+ReleaseOrder release_order(const HealArgs& heal) {
+  if (heal.order == "kept") return ReleaseOrder::kept;
+  if (heal.order == "reversed") return ReleaseOrder::reversed;
   return ReleaseOrder::drawn;
 }
 
@@ -39,7 +39,7 @@ bool do_cut(RunState& run, const Step& step) {
 }
 
 bool do_heal(RunState& run, const Step& step) {
-  const ReleaseOrder order = release_order(step);
+  const ReleaseOrder order = release_order(step.args<HealArgs>());
   if (step.all_nodes) run.controls().mend_all(order);
   for (const auto& [from, to] : links_of(run, step)) run.controls().mend(from, to, order);
   for (const NodeRef& node : step.nodes) run.controls().rejoin(run.bindings.node(node), order);
@@ -80,53 +80,35 @@ bool do_ring(RunState& run, const Step& step) {
 }
 
 constexpr std::array kVerbsOfLinks{
-    VerbRow{.verb = Verb::isolate,
-            .key = {"isolate", kNodes, &Step::nodes,
-                    "Cuts each of these nodes off from all others and from clients"},
-            .is_fault = always,
-            .story = "cut off from everybody",
-            .act = do_isolate},
-    VerbRow{.verb = Verb::cut,
-            .key = {"cut", kLinks, &Step::links, "Nothing arrives on these links from now on"},
-            .is_fault = always,
-            .story = "cut",
-            .act = do_cut},
-    VerbRow{.verb = Verb::heal,
-            .key = {"heal", kPlaces, &Step::nodes,
-                    "Joins these links again, or all links of a node, or all: \"1->2\", a node, "
-                    "\"all\""},
-            .may_have = {"order"},
-            .story = "joined again",
-            .act = do_heal},
-    VerbRow{.verb = Verb::split,
-            .key = {"split", kNodes, &Step::nodes,
-                    "Splits the network into two sides: these nodes, and all others"},
-            .is_fault = always,
-            .story = "split off",
-            .act = do_split},
-    VerbRow{
-        .verb = Verb::bridge,
-        .key =
-            {"bridge", kNode, &Step::nodes,
+    verb_row(Verb::isolate, "isolate", kNodes, do_isolate,
+             "Cuts each of these nodes off from all others and from clients",
+             {.is_fault = always, .story = "cut off from everybody", .needs_effect = true}),
+    verb_row(
+        Verb::cut, "cut", kLinks, do_cut, "Nothing arrives on these links from now on",
+        {.value = field<&Step::links>, .is_fault = always, .story = "cut", .needs_effect = true}),
+    verb_row<HealArgs>(
+        Verb::heal, "heal", kPlaces, do_heal,
+        "Joins these links again, or all links of a node, or all: \"1->2\", a node, \"all\"",
+        {.may_have = {"order"}, .story = "joined again", .needs_effect = true}),
+    verb_row(Verb::split, "split", kNodes, do_split,
+             "Splits the network into two sides: these nodes, and all others",
+             {.is_fault = always, .story = "split off", .needs_effect = true}),
+    verb_row(Verb::bridge, "bridge", kNode, do_bridge,
              "The others are split into two halves, in the order of their numbers; only this node "
-             "sees both"},
-        .is_fault = always,
-        .story = "two halves, joined by one node alone",
-        .act = do_bridge},
-    VerbRow{
-        .verb = Verb::ring,
-        .key = {"ring", kNodes, &Step::nodes,
-                "Each of these nodes sees only the one before and the one after it, and the last "
-                "sees the first; \"all\": in the order of their numbers"},
-        .is_fault = always,
-        .story = "a ring",
-        .act = do_ring},
-    VerbRow{.verb = Verb::jam,
-            .key = {"jam", kLinks, &Step::links,
-                    "Messages on these links wait from now on, until the links are healed"},
-            .is_fault = always,
-            .story = "jammed",
-            .act = do_cut},
+             "sees both",
+             {.is_fault = always,
+              .story = "two halves, joined by one node alone",
+              .needs_effect = true}),
+    verb_row(Verb::ring, "ring", kNodes, do_ring,
+             "Each of these nodes sees only the one before and the one after it, and the last sees "
+             "the first; \"all\": in the order of their numbers",
+             {.is_fault = always, .story = "a ring", .needs_effect = true}),
+    verb_row(Verb::jam, "jam", kLinks, do_cut,
+             "Messages on these links wait from now on, until the links are healed",
+             {.value = field<&Step::links>,
+              .is_fault = always,
+              .story = "jammed",
+              .needs_effect = true}),
 };
 
 }  // namespace

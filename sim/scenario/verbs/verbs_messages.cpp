@@ -21,32 +21,31 @@ namespace {
 constexpr Duration kScriptTimeout = seconds(10);
 
 std::optional<ParseError> wrong_proposal(const StepText& text) {
-  const Step& step = text.step;
-  if (step.words.empty()) {
+  const auto& request = text.step.args<RequestArgs>();
+  if (request.command.empty()) {
     return text.error("propose", "expected a command such as [\"SET\", \"x\", 1], found nothing");
   }
-  std::vector<Bytes> words;
-  for (const std::string& word : step.words) words.push_back(as_bytes(word));
   std::vector<std::byte> payload;
-  const auto encoded = kv::service_of(text.names.type).encode(words, payload);
+  const auto encoded = kv::service_of(text.names.type).encode(byte_views(request.command), payload);
   if (encoded) return std::nullopt;
   return text.error("propose",
                     fmt::format("the store refuses this command: {}", encoded.error().text));
 }
 
 bool do_propose(RunState& run, const Step& step) {
+  const auto& request = step.args<RequestArgs>();
   const NodeId leader = run.world.leader();
   const NodeId to = !step.nodes.empty() ? node_of(run, step) : leader.nobody() ? NodeId{1} : leader;
-  const std::vector<std::string_view> words{step.words.begin(), step.words.end()};
+  const std::vector<std::string_view> words = request.words();
   // Without some of its steps, a schedule may give a node another directory than it had.
   if (run.scenario->recorded && adds_wrong_directory(run.world, words)) {
     return run.mistake(step, "the node that is to be added has another directory");
   }
-  std::optional<OperationId>& last = run.last_of_client[step.client];
+  std::optional<OperationId>& last = run.last_of_client[request.client];
   const OperationId operation = run.controls().propose(to, words, kScriptTimeout, last);
-  if (step.client != 0) last = operation;
+  if (request.client != 0) last = operation;
   run.proposals.push_back(operation);
-  if (!step.as.empty()) run.bindings.name_reply(step.as, operation);
+  if (!request.name.empty()) run.bindings.name_reply(request.name, operation);
   const History& history = run.world.history();
   const Operation& asked = history.operation(operation);
   const std::string command = story::phrase_command(history, asked);
@@ -57,21 +56,25 @@ bool do_propose(RunState& run, const Step& step) {
 }
 
 std::optional<ParseError> wrong_give_up(const StepText& text) {
-  if (is_proposal(text.names, text.step.word)) return std::nullopt;
-  return text.error("give_up", fmt::format("no earlier proposal is named \"{}\"", text.step.word));
+  const auto& request = text.step.args<RequestArgs>();
+  if (is_proposal(text.names, request.name)) return std::nullopt;
+  return text.error("give_up", fmt::format("no earlier proposal is named \"{}\"", request.name));
 }
 
 bool do_give_up(RunState& run, const Step& step) {
+  const auto& request = step.args<RequestArgs>();
   const auto& replies = run.bindings.replies();
-  const auto named = std::ranges::find(replies, step.word, [](const auto& of) { return of.first; });
+  const auto named =
+      std::ranges::find(replies, request.name, [](const auto& of) { return of.first; });
   const bool waits = named != replies.end() && run.controls().give_up(named->second);
-  return waits || run.mistake(step, fmt::format("no client waits for \"{}\"", step.word));
+  return waits || run.mistake(step, fmt::format("no client waits for \"{}\"", request.name));
 }
 
 // ---- Messages ---------------------------------------------------------------------------------
 
 std::vector<MessageFilter> filters_of(const RunState& run, const Step& step) {
-  const std::string kind = step.word == "any" ? std::string{} : step.word;
+  const auto& wanted = step.args<MessageArgs>();
+  const std::string kind = wanted.type == "any" ? std::string{} : wanted.type;
   std::vector<MessageFilter> filters;
   for (const auto& [from, to] : links_of(run, step)) {
     filters.push_back(MessageFilter{.from = from, .to = to, .kind = kind});
@@ -83,51 +86,53 @@ std::vector<MessageFilter> filters_of(const RunState& run, const Step& step) {
 /// Which of `numbers` was recorded: the oldest with the same bytes; else the one with the same
 /// number among those of its type on its link; else the newest, because most messages arrive soon
 /// after they were sent.
-u64 the_recorded(const RunState& run, const Step& step, std::span<const u64> numbers) {
+u64 the_recorded(const RunState& run, const MessageArgs& wanted, std::span<const u64> numbers) {
   const HeldMessage* equal = nullptr;
   std::optional<u64> counted;
   for (const HeldMessage& message : run.world.links().holds().messages()) {
     if (!std::ranges::binary_search(numbers, message.number)) continue;
-    if (!counted && message.ordinal == step.ordinal) counted = message.number;
+    if (!counted && message.ordinal == wanted.ordinal) counted = message.number;
     // A message of an earlier stream can no longer arrive.
     if (equal != nullptr && message.epoch <= equal->epoch) continue;
-    if (frame_hash(message.bytes) == step.frame) equal = &message;
+    if (frame_hash(message.bytes) == wanted.frame) equal = &message;
   }
   return equal != nullptr ? equal->number : counted.value_or(numbers.back());
 }
 
 template <class AnyMessage>
-bool fits_step(const AnyMessage& message, std::string_view kind, const Step& step,
+bool fits_step(const AnyMessage& message, std::string_view kind, const MessageArgs& wanted,
                std::span<const MessageFilter> filters) {
   const auto matches = [&](const MessageFilter& filter) {
     return filter.matches(message.from, message.to, kind);
   };
-  return (step.sent_in == 0 || step.sent_in == message.cause.value) &&
-         std::ranges::any_of(filters, matches) && has_traits(message.bytes, step);
+  return (wanted.sent_in == 0 || wanted.sent_in == message.cause.value) &&
+         std::ranges::any_of(filters, matches) && has_traits(message.bytes, wanted);
 }
 
 /// The numbers of all held messages that fit, oldest first.
 std::vector<u64> all_fitting(const RunState& run, const Step& step) {
+  const auto& wanted = step.args<MessageArgs>();
   const std::vector<MessageFilter> filters = filters_of(run, step);
   std::vector<u64> numbers;
   for (const HeldMessage& message : run.world.links().holds().messages()) {
-    if (fits_step(message, message.kind, step, filters)) numbers.push_back(message.number);
+    if (fits_step(message, message.kind, wanted, filters)) numbers.push_back(message.number);
   }
   return numbers;
 }
 
 /// Those of them that the step acts on.
 std::vector<u64> fitting(const RunState& run, const Step& step) {
+  const auto& wanted = step.args<MessageArgs>();
   std::vector<u64> numbers = all_fitting(run, step);
-  if (step.all || numbers.empty()) return numbers;
-  if (step.frame != 0) return {the_recorded(run, step, numbers)};
-  if (step.newest) return {numbers.back()};
-  if (step.number > numbers.size()) return {};
-  return {numbers[step.number - 1]};
+  if (wanted.all || numbers.empty()) return numbers;
+  if (wanted.frame != 0) return {the_recorded(run, wanted, numbers)};
+  if (wanted.newest) return {numbers.back()};
+  if (wanted.number > numbers.size()) return {};
+  return {numbers[wanted.number - 1]};
 }
 
 void note_picked(RunState& run, const Step& step, u64 number) {
-  if (!run.scenario->recorded || step.all) return;
+  if (!run.scenario->recorded || step.args<MessageArgs>().all) return;
   const std::vector<u64> numbers = all_fitting(run, step);
   const auto place = std::ranges::find(numbers, number) - numbers.begin();
   const auto held = run.world.links().holds().messages();
@@ -140,23 +145,31 @@ void note_picked(RunState& run, const Step& step, u64 number) {
 }
 
 std::optional<ParseError> wrong_pick(const StepText& text) {
+  const auto& wanted = text.step.args<MessageArgs>();
   if (auto wrong = wrong_traits(text)) return wrong;
-  if (!text.has("number") || !(text.step.all || text.step.newest)) return std::nullopt;
+  if (!text.has("number") || !(wanted.all || wanted.newest)) return std::nullopt;
   return text.error("number",
                     "only one of \"number\", \"newest\" and \"all\" can say which message");
 }
 
 std::string tell_message(const RunState&, const Step& step) {
-  return fmt::format("{} {}{}{}{}{}", name_of(step.verb), step.word, phrase_traits(step),
-                     step.links.empty() ? "" : " on ", print_links(step),
-                     step.flip ? fmt::format(", bit {} flipped", *step.flip) : "") +
-         (step.impossible.empty() ? "" : fmt::format(", replaced: {}", step.impossible));
+  const auto& wanted = step.args<MessageArgs>();
+  return fmt::format(
+             "{} {}{}{}{}{}", name_of(step.verb), wanted.type, phrase_traits(wanted),
+             step.links.empty() ? "" : " on ", print_links(step),
+             wanted.flipped_bit ? fmt::format(", bit {} flipped", *wanted.flipped_bit) : "") +
+         (wanted.impossible.empty() ? "" : fmt::format(", replaced: {}", wanted.impossible));
 }
 
-Spoiling spoiling_of(const Step& step) {
-  const auto word = std::ranges::find(kImpossibleWords, step.impossible);
+bool corrupts_message(const Step& step) {
+  const auto& wanted = step.args<MessageArgs>();
+  return wanted.flipped_bit || !wanted.impossible.empty();
+}
+
+Spoiling spoiling_of(const MessageArgs& wanted) {
+  const auto word = std::ranges::find(kImpossibleWords, wanted.impossible);
   const auto kind = static_cast<Impossible>(word - kImpossibleWords.begin() + 1);
-  return {.flipped = step.flip,
+  return {.flipped = wanted.flipped_bit,
           .impossible = word == kImpossibleWords.end() ? Impossible::none : kind};
 }
 
@@ -186,7 +199,8 @@ bool do_with_messages(RunState& run, const Step& step) {
       run.controls().drop(number);
     } else {
       lose_overtaken(run, number);
-      run.controls().deliver(number, step.verb == Verb::duplicate, spoiling_of(step));
+      run.controls().deliver(number, step.verb == Verb::duplicate,
+                             spoiling_of(step.args<MessageArgs>()));
     }
   }
   return true;
@@ -220,14 +234,15 @@ bool do_hold(RunState& run, const Step& step) {
 
 /// A held message does not remember that it is spoiled, so only intact ones count.
 bool do_intercept(RunState& run, const Step& step) {
+  const auto& wanted = step.args<MessageArgs>();
   const std::vector<MessageFilter> filters = filters_of(run, step);
   u64 count = 0;
   for (const Pending& pending : run.world.schedule().in_order()) {
     if (pending.kind != EventKind::datagram) continue;
     const Message& message = run.world.links().network().message(pending.argument);
     if (message.lost || message.damaged || message.impossible != Impossible::none) continue;
-    if (!fits_step(message, frame_name(message.bytes), step, filters)) continue;
-    if (++count < step.number) continue;
+    if (!fits_step(message, frame_name(message.bytes), wanted, filters)) continue;
+    if (++count < wanted.number) continue;
     run.change().links().intercept(pending.argument);
     return true;
   }
@@ -235,7 +250,7 @@ bool do_intercept(RunState& run, const Step& step) {
 }
 
 bool do_release(RunState& run, const Step& step) {
-  if (step.word == "any" && step.links.empty()) {
+  if (step.args<MessageArgs>().type == "any" && step.links.empty()) {
     run.controls().stop_holding_all();
   } else {
     for (const MessageFilter& filter : filters_of(run, step)) run.controls().stop_holding(filter);
@@ -261,90 +276,76 @@ bool do_hear_stream(RunState& run, const Step& step) {
 }
 
 constexpr std::array kVerbsOfMessages{
-    VerbRow{.verb = Verb::propose,
-            .key = {"propose", kScalars, &Step::words,
-                    "A client sends this command: [\"SET\", \"x\", 1]"},
-            .may_have = {"to", "as", "client"},
-            .wrong = wrong_proposal,
-            .act = do_propose},
-    VerbRow{
-        .verb = Verb::give_up,
-        .key = {"give_up", kText, &Step::word,
-                "The client that sent the proposal of this name waits no longer and disconnects"},
-        .wrong = wrong_give_up,
-        .tell =
-            [](const RunState&, const Step& step) {
-              return fmt::format("the client of {} gives up", step.word);
-            },
-        .act = do_give_up},
-    VerbRow{.verb = Verb::deliver,
-            .key = {"deliver", kMessage, &Step::word,
-                    "The oldest waiting message of this type arrives now"},
-            .may_have = {"link", "newest", "all", "number", "flip", "impossible", "term",
-                         "last_entry", "entries", "granted", "sent_in"},
-            .wrong = wrong_pick,
-            .is_fault = [](const Step& step) { return step.flip || !step.impossible.empty(); },
-            .tell = tell_message,
-            .act = do_with_messages},
-    VerbRow{
-        .verb = Verb::drop,
-        .key = {"drop", kMessage, &Step::word, "The oldest waiting message of this type is lost"},
-        .may_have = {"link", "newest", "all", "number", "term", "last_entry", "entries", "granted",
-                     "sent_in"},
-        .wrong = wrong_pick,
-        .is_fault = always,
-        .tell = tell_message,
-        .act = do_with_messages},
-    VerbRow{.verb = Verb::duplicate,
-            .key = {"duplicate", kMessage, &Step::word,
-                    "The oldest waiting message of this type arrives now, and a copy of it waits"},
-            .may_have = {"link", "newest", "all", "number", "flip", "impossible", "term",
-                         "last_entry", "entries", "granted", "sent_in"},
-            .wrong = wrong_pick,
-            .is_fault = always,
-            .tell = tell_message,
-            .act = do_with_messages},
-    VerbRow{
-        .verb = Verb::exchange,
-        .key = {"exchange", kNodes, &Step::nodes,
-                "All waiting messages between these nodes arrive, and so do those that they send "
-                "each other then, until none waits"},
-        .story = "exchange of messages",
-        .act = do_exchange},
-    VerbRow{.verb = Verb::hold,
-            .key = {"hold", kMessage, &Step::word, "Messages of this type wait from now on"},
-            .may_have = {"link"},
-            .tell = tell_message,
-            .act = do_hold},
-    VerbRow{.verb = Verb::intercept,
-            .key = {"intercept", kMessage, &Step::word,
-                    "Of the datagrams of this type that are under way, the next to arrive waits"},
-            .may_have = {"link", "number", "term", "last_entry", "entries", "granted", "sent_in"},
-            .wrong = wrong_pick,
-            .tell = tell_message,
-            .act = do_intercept},
-    VerbRow{.verb = Verb::release,
-            .key = {"release", kMessage, &Step::word,
-                    "Messages of this type wait no longer, and those that waited arrive"},
-            .may_have = {"link"},
-            .tell = tell_message,
-            .act = do_release},
-    VerbRow{
-        .verb = Verb::stream_up,
-        .key =
-            {"stream_up", kLinks, &Step::links,
+    verb_row<RequestArgs>(Verb::propose, "propose", kScalars, do_propose,
+                          "A client sends this command: [\"SET\", \"x\", 1]",
+                          {.value = field<&RequestArgs::command>,
+                           .may_have = {"to", "as", "client"},
+                           .wrong = wrong_proposal}),
+    verb_row<RequestArgs>(
+        Verb::give_up, "give_up", kText, do_give_up,
+        "The client that sent the proposal of this name waits no longer and disconnects",
+        {.value = field<&RequestArgs::name>,
+         .wrong = wrong_give_up,
+         .tell =
+             [](const RunState&, const Step& step) {
+               return fmt::format("the client of {} gives up", step.args<RequestArgs>().name);
+             }}),
+    verb_row<MessageArgs>(Verb::deliver, "deliver", kMessage, do_with_messages,
+                          "The oldest waiting message of this type arrives now",
+                          {.value = field<&MessageArgs::type>,
+                           .may_have = {"link", "newest", "all", "number", "flip", "impossible",
+                                        "term", "last_entry", "entries", "granted", "sent_in"},
+                           .wrong = wrong_pick,
+                           .is_fault = corrupts_message,
+                           .tell = tell_message}),
+    verb_row<MessageArgs>(Verb::drop, "drop", kMessage, do_with_messages,
+                          "The oldest waiting message of this type is lost",
+                          {.value = field<&MessageArgs::type>,
+                           .may_have = {"link", "newest", "all", "number", "term", "last_entry",
+                                        "entries", "granted", "sent_in"},
+                           .wrong = wrong_pick,
+                           .is_fault = always,
+                           .tell = tell_message}),
+    verb_row<MessageArgs>(
+        Verb::duplicate, "duplicate", kMessage, do_with_messages,
+        "The oldest waiting message of this type arrives now, and a copy of it waits",
+        {.value = field<&MessageArgs::type>,
+         .may_have = {"link", "newest", "all", "number", "flip", "impossible", "term", "last_entry",
+                      "entries", "granted", "sent_in"},
+         .wrong = wrong_pick,
+         .is_fault = always,
+         .tell = tell_message}),
+    verb_row(Verb::exchange, "exchange", kNodes, do_exchange,
+             "All waiting messages between these nodes arrive, and so do those that they send each "
+             "other then, until none waits",
+             {.story = "exchange of messages"}),
+    verb_row<MessageArgs>(Verb::hold, "hold", kMessage, do_hold,
+                          "Messages of this type wait from now on",
+                          {.value = field<&MessageArgs::type>,
+                           .may_have = {"link"},
+                           .tell = tell_message,
+                           .needs_effect = true}),
+    verb_row<MessageArgs>(
+        Verb::intercept, "intercept", kMessage, do_intercept,
+        "Of the datagrams of this type that are under way, the next to arrive waits",
+        {.value = field<&MessageArgs::type>,
+         .may_have = {"link", "number", "term", "last_entry", "entries", "granted", "sent_in"},
+         .wrong = wrong_pick,
+         .tell = tell_message}),
+    verb_row<MessageArgs>(Verb::release, "release", kMessage, do_release,
+                          "Messages of this type wait no longer, and those that waited arrive",
+                          {.value = field<&MessageArgs::type>,
+                           .may_have = {"link"},
+                           .tell = tell_message,
+                           .needs_effect = true}),
+    verb_row(Verb::stream_up, "stream_up", kLinks, do_hear_stream,
              "The second node hears that its stream with the first is up; if there is no stream, "
-             "it is opened"},
-        .story = "stream up",
-        .act = do_hear_stream},
-    VerbRow{
-        .verb = Verb::stream_down,
-        .key =
-            {"stream_down", kLinks, &Step::links,
+             "it is opened",
+             {.value = field<&Step::links>, .story = "stream up"}),
+    verb_row(Verb::stream_down, "stream_down", kLinks, do_hear_stream,
              "The second node hears that its stream with the first is down; if the stream is up, "
-             "it breaks"},
-        .story = "stream down",
-        .act = do_hear_stream},
+             "it breaks",
+             {.value = field<&Step::links>, .story = "stream down"}),
 };
 
 }  // namespace

@@ -6,7 +6,6 @@
 #include "core/base/assert.hpp"
 #include "core/base/quantity.hpp"
 #include "sim/base/user/store_claims.hpp"
-#include "sim/scenario/file/defaults.hpp"
 #include "sim/scenario/syntax/shapes.hpp"
 #include "sim/scenario/verbs/verbs.hpp"
 #include "sim/world/faults/tampering.hpp"
@@ -17,39 +16,40 @@ namespace {
 
 // ---- Processes end ----------------------------------------------------------------------------
 
-Unsynced unsynced_of(const Step& step) {
-  if (!step.keep.empty()) return Unsynced::chosen;
-  if (step.unsynced == "lost") return Unsynced::lost;
-  if (step.unsynced == "kept") return Unsynced::kept;
+Unsynced unsynced_of(const CrashArgs& crash) {
+  if (!crash.keep.empty()) return Unsynced::chosen;
+  if (crash.unsynced == "lost") return Unsynced::lost;
+  if (crash.unsynced == "kept") return Unsynced::kept;
   return Unsynced::drawn;
 }
 
-u8 under_way_of(const Step& step) {
-  if (step.under_way.empty()) return kAllLanes;
+u8 under_way_of(const CrashArgs& crash) {
+  if (crash.in_flight_lane.empty()) return kAllLanes;
   u8 lanes = 0;
   for (const bitcask::Lane lane : {bitcask::Lane::log, bitcask::Lane::background}) {
-    if (step.under_way != name_of(lane)) continue;
+    if (crash.in_flight_lane != name_of(lane)) continue;
     lanes = static_cast<u8>(lanes | 1U << static_cast<unsigned>(lane));
   }
   return lanes;
 }
 
-void crash_now(RunState& run, const Step& step, NodeId node, CrashKind kind) {
-  if (step.keep.empty()) {
-    run.controls().crash(node, kind, unsynced_of(step), false, under_way_of(step));
+void crash_now(RunState& run, const CrashArgs& crash, NodeId node, CrashKind kind) {
+  if (crash.keep.empty()) {
+    run.controls().crash(node, kind, unsynced_of(crash), false, under_way_of(crash));
   } else {
-    run.controls().power_cut(node, step.keep);
+    run.controls().power_cut(node, crash.keep);
   }
 }
 
-/// `step.at` is "before sync" or the like.
+/// The trigger is "before sync" or the like.
 void crash_later(RunState& run, const Step& step, NodeId node, CrashKind kind) {
+  const auto& crash = step.args<CrashArgs>();
   const Trap trap{.node = node,
-                  .effect = step.at.substr(step.at.find(' ') + 1),
-                  .before = step.at.starts_with("before"),
+                  .effect = crash.trigger.substr(crash.trigger.find(' ') + 1),
+                  .before = crash.trigger.starts_with("before"),
                   .crash = kind,
-                  .unsynced = unsynced_of(step),
-                  .kept = step.keep};
+                  .unsynced = unsynced_of(crash),
+                  .kept = crash.keep};
   run.controls().arm_trap(trap);
   run.orders.push_back({.step = &step, .node = node, .trap = trap});
 }
@@ -57,34 +57,39 @@ void crash_later(RunState& run, const Step& step, NodeId node, CrashKind kind) {
 bool do_crash(RunState& run, const Step& step) {
   const CrashKind kind = step.verb == Verb::crash ? CrashKind::process : CrashKind::machine;
   for (const NodeId node : nodes_of(run, step)) {
-    const bool is_down = step.at.empty() && kind == CrashKind::process && !run.world.is_up(node);
+    const bool is_down =
+        !step.is_deferred_crash() && kind == CrashKind::process && !run.world.is_up(node);
     if (is_down && !step.all_nodes &&
         !run.has_no_effect(step, run.bindings.print(node) + " is down already")) {
       return false;
     }
-    step.at.empty() ? crash_now(run, step, node, kind) : crash_later(run, step, node, kind);
+    step.is_deferred_crash() ? crash_later(run, step, node, kind)
+                             : crash_now(run, step.args<CrashArgs>(), node, kind);
   }
   return true;
 }
 
 /// "killed now: n2"; or, for "at": "before sync", "will be killed before its next sync: n2".
 std::string tell_crash(const RunState& run, const Step& step) {
+  const auto& crash = step.args<CrashArgs>();
   const bool process = step.verb == Verb::crash;
-  if (step.at.empty()) {
+  if (crash.trigger.empty()) {
     return fmt::format("{} now: {}", process ? "killed" : "power is cut", print_nodes(run, step));
   }
-  const auto blank = step.at.find(' ');
+  const auto blank = crash.trigger.find(' ');
   return fmt::format("{} {} its next {}: {}", process ? "will be killed" : "power will be cut",
-                     step.at.substr(0, blank), step.at.substr(blank + 1), print_nodes(run, step));
+                     crash.trigger.substr(0, blank), crash.trigger.substr(blank + 1),
+                     print_nodes(run, step));
 }
 
 bool do_upgrade(RunState& run, const Step& step) {
+  const auto& crash = step.args<CrashArgs>();
   // No entry begins the first version of a world, so nothing would keep an older program out.
-  if (form_of(*run.scenario) > 1 && step.version < first_version(run.world.options())) {
+  if (form_of(*run.scenario) > 1 && crash.version < first_version(run.world.options())) {
     return run.mistake(step, "the cluster never ran this version: begin with it in \"versions\"");
   }
   for (const NodeId node : nodes_of(run, step)) {
-    run.controls().upgrade(node, step.version, under_way_of(step));
+    run.controls().upgrade(node, crash.version, under_way_of(crash));
   }
   return true;
 }
@@ -165,8 +170,9 @@ bool do_process(RunState& run, const Step& step) {
     if (!why.empty()) continue;
     if (step.verb == Verb::stop) run.controls().give(node, ScriptedInput::stop);
     if (step.verb == Verb::restart) {
-      if (step.wrong_members && !run.world.host(node).knows_members()) run.exceeds_model = true;
-      run.controls().restart(node, step.bootstrap, step.wrong_members);
+      const auto& restart = step.args<RestartArgs>();
+      if (restart.wrong_members && !run.world.host(node).knows_members()) run.exceeds_model = true;
+      run.controls().restart(node, restart.bootstrap, restart.wrong_members);
     }
     if (step.verb == Verb::pause) run.controls().pause(node);
     if (step.verb == Verb::resume) run.controls().resume(node);
@@ -190,21 +196,24 @@ bool do_leave_out(RunState& run, const Step& step) {
     if (run.world.is_left_out(node)) {
       return run.mistake(step, fmt::format("{} is left out already", run.bindings.print(node)));
     }
-    run.controls().leave_out(node, lasting_fault(step.how));
+    run.controls().leave_out(node, lasting_fault(step.args<LeaveOutArgs>().fault));
     if (!run.settle()) return false;
   }
   return true;
 }
 
 std::string tell_leave_out(const RunState& run, const Step& step) {
-  return fmt::format("left out for good, {}: {}", step.how, print_nodes(run, step));
+  return fmt::format("left out for good, {}: {}", step.args<LeaveOutArgs>().fault,
+                     print_nodes(run, step));
 }
 
 // ---- Deadlines and clocks ---------------------------------------------------------------------
 
 std::string tell_campaign(const RunState& run, const Step& step) {
   if (run.scenario->raft != nullptr) return "timer fires: " + print_nodes(run, step);
-  if (step.pre_vote) return fmt::format("election timeout passes: {}", print_nodes(run, step));
+  if (step.args<CampaignArgs>().pre_vote) {
+    return fmt::format("election timeout passes: {}", print_nodes(run, step));
+  }
   return fmt::format("{} starts an election without a pre-vote", print_nodes(run, step));
 }
 
@@ -224,7 +233,7 @@ bool do_campaign(RunState& run, const Step& step) {
     }
     return true;
   };
-  if (!step.pre_vote) {
+  if (!step.args<CampaignArgs>().pre_vote) {
     if (role == "leader") return run.mistake(step, run.bindings.print(node) + " leads already");
     run.controls().give(node, ScriptedInput::campaign);
     return run.settle() && tell_outcome();
@@ -246,7 +255,7 @@ bool do_campaign(RunState& run, const Step& step) {
 }
 
 /// Empty: it can.
-std::string_view why_no_compaction(const RunState& run, const Step& step, NodeId id) {
+std::string_view why_no_compaction(const RunState& run, const CompactArgs& compact, NodeId id) {
   const node::Node& node = run.world.node(id);
   if (!node.options().compacts) {
     return "takes no snapshots: that needs node.compacts, the default of \"form\": 2";
@@ -254,18 +263,20 @@ std::string_view why_no_compaction(const RunState& run, const Step& step, NodeId
   if (!run.world.is_up(id) || node.phase() != node::Phase::running) return "does not run";
   if (!node.can_compact()) return "takes no snapshot until the cluster uses snowflk 0.2";
   if (node.applied_index() == LogIndex{}) return "has applied no entry";
-  if (step.up_to > node.applied_index().value) return "has not applied that entry";
-  const bool is_gone = step.up_to != 0 && step.up_to <= node.store().floor().value;
+  if (compact.up_to > node.applied_index().value) return "has not applied that entry";
+  const bool is_gone = compact.up_to != 0 && compact.up_to <= node.store().floor().value;
   return is_gone ? "no longer has that entry in its log" : "";
 }
 
 bool do_compact(RunState& run, const Step& step) {
+  const auto& compact = step.args<CompactArgs>();
   for (const NodeId node : nodes_of(run, step)) {
     if (step.all_nodes && (!run.world.is_up(node) || !run.world.members().has(node))) continue;
     // A recording repeats the input, whatever came of it.
-    const std::string_view why = run.scenario->recorded ? "" : why_no_compaction(run, step, node);
+    const std::string_view why =
+        run.scenario->recorded ? "" : why_no_compaction(run, compact, node);
     if (why.empty()) {
-      run.controls().give(node, ScriptedInput::compact, LogIndex{step.up_to});
+      run.controls().give(node, ScriptedInput::compact, LogIndex{compact.up_to});
     } else if (!run.mistake(step, fmt::format("{} {}", run.bindings.print(node), why))) {
       return false;
     }
@@ -279,7 +290,7 @@ bool do_wake(RunState& run, const Step& step) {
   if (!run.world.is_up(node)) {
     return run.mistake(step, fmt::format("{} is down", run.bindings.print(node)));
   }
-  if (step.if_due && !run.world.host(node).is_due(run.world.now())) {
+  if (step.args<WakeArgs>().if_due && !run.world.host(node).is_due(run.world.now())) {
     return run.mistake(step,
                        fmt::format("the deadline of {} has not come", run.bindings.print(node)));
   }
@@ -299,161 +310,114 @@ bool do_wake(RunState& run, const Step& step) {
   return true;
 }
 
-Duration jump_of(const Step& step) { return Duration{step.ms * kNanosecondsPerMs + step.ns}; }
+Duration jump_of(const ClockArgs& clock) {
+  return Duration{clock.jump_ms * kNanosecondsPerMs + clock.jump_ns};
+}
 
 bool do_clock(RunState& run, const Step& step) {
+  const auto& clock = step.args<ClockArgs>();
   const NodeId node = node_of(run, step);
   if (const AnyStore* store = store_of(run.world.options())) {
     run.claim_watch.require(step.verb == Verb::drift || store->survives.clock_jumps, "clock_jumps");
   }
   if (step.verb == Verb::drift) {
-    run.controls().set_drift(node, step.ppm);
+    run.controls().set_drift(node, clock.drift_ppm);
   } else if (step.verb == Verb::advance) {
-    run.controls().advance_clock(node, step.by);
+    run.controls().advance_clock(node, clock.advance);
   } else {
-    run.controls().jump_clock(node, jump_of(step));
+    run.controls().jump_clock(node, jump_of(clock));
   }
   return true;
 }
 
 std::string tell_clock(const RunState& run, const Step& step) {
+  const auto& clock = step.args<ClockArgs>();
   if (step.verb == Verb::drift) {
     return fmt::format("the clock of {} runs {} millionths {}", print_nodes(run, step),
-                       step.ppm < 0 ? -step.ppm : step.ppm, step.ppm < 0 ? "slow" : "fast");
+                       clock.drift_ppm < 0 ? -clock.drift_ppm : clock.drift_ppm,
+                       clock.drift_ppm < 0 ? "slow" : "fast");
   }
   if (step.verb == Verb::advance) {
-    return fmt::format("{} passes on {} alone", snowflk::print(step.by), print_nodes(run, step));
+    return fmt::format("{} passes on {} alone", snowflk::print(clock.advance),
+                       print_nodes(run, step));
   }
   return fmt::format("the wall clock of {} jumps by {}", print_nodes(run, step),
-                     snowflk::print(jump_of(step)));
+                     snowflk::print(jump_of(clock)));
 }
 
 constexpr std::array kVerbsOfNodes{
-    VerbRow{.verb = Verb::crash,
-            .key = {"crash", kNodes, &Step::nodes,
-                    "Kills these processes; what is in the page cache survives"},
-            .may_have = {"at", "under_way"},
-            .is_fault = always,
-            .tell = tell_crash,
-            .act = do_crash},
-    VerbRow{.verb = Verb::power_cut,
-            .key = {"power_cut", kNodes, &Step::nodes,
-                    "Cuts the power of these machines; unsynced data may be lost"},
-            .may_have = {"at", "unsynced", "keep", "under_way"},
-            .is_fault = always,
-            .tell = tell_crash,
-            .act = do_crash},
-    VerbRow{
-        .verb = Verb::stop,
-        .key =
-            {"stop", kNodes, &Step::nodes,
+    verb_row<CrashArgs>(Verb::crash, "crash", kNodes, do_crash,
+                        "Kills these processes; what is in the page cache survives",
+                        {.may_have = {"at", "under_way"},
+                         .is_fault = always,
+                         .tell = tell_crash,
+                         .needs_effect = true}),
+    verb_row<CrashArgs>(Verb::power_cut, "power_cut", kNodes, do_crash,
+                        "Cuts the power of these machines; unsynced data may be lost",
+                        {.may_have = {"at", "unsynced", "keep", "under_way"},
+                         .is_fault = always,
+                         .tell = tell_crash}),
+    verb_row(Verb::stop, "stop", kNodes, do_process,
              "Tells these nodes to leave cleanly, as SIGTERM does: a leader steps down, and a node "
-             "goes down once its clients are answered and its data is durable"},
-        .is_fault = always,
-        .act = do_process},
-    VerbRow{.verb = Verb::restart,
-            .key = {"restart", kNodes, &Step::nodes,
-                    "Starts these nodes again; \"all\": all that are down"},
-            .may_have = {"bootstrap", "wrong_members"},
-            .story = "restart",
-            .act = do_process},
-    VerbRow{.verb = Verb::pause,
-            .key = {"pause", kNodes, &Step::nodes, "Pauses these processes, as SIGSTOP does"},
-            .is_fault = always,
-            .story = "pause",
-            .act = do_process},
-    VerbRow{.verb = Verb::resume,
-            .key = {"resume", kNodes, &Step::nodes, "Lets these paused processes go on"},
-            .story = "resume",
-            .act = do_process},
-    VerbRow{.verb = Verb::wipe,
-            .key = {"wipe", kNodes, &Step::nodes,
-                    "Kills these processes and empties their directories"},
-            .is_fault = always,
-            .story = "wipe",
-            .act = do_wipe},
-    VerbRow{
-        .verb = Verb::copy,
-        .key = {"copy", kNodes, &Step::nodes,
-                "Copies the directories of these nodes, as a snapshot of a virtual machine does"},
-        .story = "directory is copied",
-        .act = do_copy},
-    VerbRow{.verb = Verb::roll_back,
-            .key = {"roll_back", kNodes, &Step::nodes,
-                    "Kills these processes and sets their directories back to the last copy"},
-            .is_fault = always,
-            .story = "set back to an older copy",
-            .act = do_roll_back},
-    VerbRow{.verb = Verb::diverge,
-            .key = {"diverge", kNodes, &Step::nodes,
-                    "These nodes silently get another value of the key that the command MSET "
-                    "planted wrong planted right has written"},
-            .is_fault = always,
-            .story = "state is silently corrupted",
-            .act = do_diverge},
-    VerbRow{.verb = Verb::replace,
-            .key = {"replace", kNodes, &Step::nodes,
-                    "Another node is asked to admit the new directories of these nodes, as with "
-                    "snowflk member replace"},
-            .story = "replace",
-            .act = do_replace},
-    VerbRow{
-        .verb = Verb::leave_out,
-        .key = {"leave_out", kNodes, &Step::nodes,
-                "These nodes get a fault that lasts: it is not healed in the end, and the others "
-                "must converge without them"},
-        .needs = {"how"},
-        .is_fault = always,
-        .tell = tell_leave_out,
-        .act = do_leave_out},
-    VerbRow{.verb = Verb::upgrade,
-            .key = {"upgrade", kNodes, &Step::nodes,
-                    "Kills these processes; they start again in another version"},
-            .needs = {"version"},
-            .may_have = {"under_way"},
-            .is_fault = always,
-            .act = do_upgrade},
-    VerbRow{
-        .verb = Verb::campaign,
-        .key = {"campaign", kNode, &Step::nodes,
-                "The election timeout of this node passes: it stands for election. A leader sends "
-                "heartbeats instead"},
-        .may_have = {"pre_vote"},
-        .tell = tell_campaign,
-        .act = do_campaign},
-    VerbRow{.verb = Verb::compact,
-            .key = {"compact", kNodes, &Step::nodes,
-                    "These nodes take a snapshot now, and merge every file with dead records, as "
-                    "snowflk merge does"},
-            .may_have = {"up_to"},
-            .story = "told to merge",
-            .act = do_compact},
-    VerbRow{.verb = Verb::wake,
-            .key = {"wake", kNode, &Step::nodes,
-                    "The next deadline of this node passes, whatever it is for"},
-            .story = "next deadline passes",
-            .act = do_wake},
-    VerbRow{.verb = Verb::drift,
-            .key = {"drift", kNode, &Step::nodes,
-                    "The clock of this node runs at another rate from now on"},
-            .needs = {"ppm"},
-            .is_fault = always,
-            .tell = tell_clock,
-            .act = do_clock},
-    VerbRow{.verb = Verb::jump,
-            .key = {"jump", kNode, &Step::nodes, "The wall clock of this node jumps"},
-            .needs = {"ms"},
-            .may_have = {"ns"},
-            .is_fault = always,
-            .tell = tell_clock,
-            .act = do_clock},
-    VerbRow{.verb = Verb::advance,
-            .key = {"advance", kNode, &Step::nodes,
-                    "Time passes on this node alone: both of its clocks go forward"},
-            .needs = {"by"},
-            .is_fault = always,
-            .tell = tell_clock,
-            .act = do_clock},
+             "goes down once its clients are answered and its data is durable",
+             {.is_fault = always, .needs_effect = true}),
+    verb_row<RestartArgs>(
+        Verb::restart, "restart", kNodes, do_process,
+        "Starts these nodes again; \"all\": all that are down",
+        {.may_have = {"bootstrap", "wrong_members"}, .story = "restart", .needs_effect = true}),
+    verb_row(Verb::pause, "pause", kNodes, do_process, "Pauses these processes, as SIGSTOP does",
+             {.is_fault = always, .story = "pause", .needs_effect = true}),
+    verb_row(Verb::resume, "resume", kNodes, do_process, "Lets these paused processes go on",
+             {.story = "resume", .needs_effect = true}),
+    verb_row(Verb::wipe, "wipe", kNodes, do_wipe,
+             "Kills these processes and empties their directories",
+             {.is_fault = always, .story = "wipe"}),
+    verb_row(Verb::copy, "copy", kNodes, do_copy,
+             "Copies the directories of these nodes, as a snapshot of a virtual machine does",
+             {.story = "directory is copied"}),
+    verb_row(Verb::roll_back, "roll_back", kNodes, do_roll_back,
+             "Kills these processes and sets their directories back to the last copy",
+             {.is_fault = always, .story = "set back to an older copy"}),
+    verb_row(Verb::diverge, "diverge", kNodes, do_diverge,
+             "These nodes silently get another value of the key that the command MSET planted "
+             "wrong planted right has written",
+             {.is_fault = always, .story = "state is silently corrupted"}),
+    verb_row(Verb::replace, "replace", kNodes, do_replace,
+             "Another node is asked to admit the new directories of these nodes, as with snowflk "
+             "member replace",
+             {.story = "replace"}),
+    verb_row<LeaveOutArgs>(Verb::leave_out, "leave_out", kNodes, do_leave_out,
+                           "These nodes get a fault that lasts: it is not healed in the end, and "
+                           "the others must converge without them",
+                           {.needs = {"how"}, .is_fault = always, .tell = tell_leave_out}),
+    verb_row<CrashArgs>(Verb::upgrade, "upgrade", kNodes, do_upgrade,
+                        "Kills these processes; they start again in another version",
+                        {.needs = {"version"}, .may_have = {"under_way"}, .is_fault = always}),
+    verb_row<CampaignArgs>(Verb::campaign, "campaign", kNode, do_campaign,
+                           "The election timeout of this node passes: it stands for election. A "
+                           "leader sends heartbeats instead",
+                           {.may_have = {"pre_vote"}, .tell = tell_campaign}),
+    verb_row<CompactArgs>(Verb::compact, "compact", kNodes, do_compact,
+                          "These nodes take a snapshot now, and merge every file with dead "
+                          "records, as snowflk merge does",
+                          {.may_have = {"up_to"}, .story = "told to merge", .needs_effect = true}),
+    verb_row<WakeArgs>(Verb::wake, "wake", kNode, do_wake,
+                       "The next deadline of this node passes, whatever it is for",
+                       {.story = "next deadline passes", .needs_effect = true}),
+    verb_row<ClockArgs>(
+        Verb::drift, "drift", kNode, do_clock,
+        "The clock of this node runs at another rate from now on",
+        {.needs = {"ppm"}, .is_fault = always, .tell = tell_clock, .needs_effect = true}),
+    verb_row<ClockArgs>(Verb::jump, "jump", kNode, do_clock, "The wall clock of this node jumps",
+                        {.needs = {"ms"},
+                         .may_have = {"ns"},
+                         .is_fault = always,
+                         .tell = tell_clock,
+                         .needs_effect = true}),
+    verb_row<ClockArgs>(
+        Verb::advance, "advance", kNode, do_clock,
+        "Time passes on this node alone: both of its clocks go forward",
+        {.needs = {"by"}, .is_fault = always, .tell = tell_clock, .needs_effect = true}),
 };
 
 }  // namespace

@@ -46,17 +46,19 @@ std::optional<ParseError> wrong_page(const StepText& text) {
 }
 
 std::string tell_page(const RunState& run, const Step& step) {
+  const auto& damage = step.args<DamageArgs>();
   const std::string_view verb = name_of(step.verb);
-  const std::string_view once = step.once ? ", once" : "";
-  if (step.file.empty()) {
-    return fmt::format("{}{}: entry {} of {}{}", verb, once, step.entry, print_nodes(run, step),
-                       step.other == 0 ? "" : fmt::format(", and entry {}", step.other));
+  const std::string_view once = damage.once ? ", once" : "";
+  if (damage.file.empty()) {
+    return fmt::format(
+        "{}{}: entry {} of {}{}", verb, once, damage.entry, print_nodes(run, step),
+        damage.other_entry == 0 ? "" : fmt::format(", and entry {}", damage.other_entry));
   }
-  return fmt::format("{}{}: byte {} of {} of {}{}", verb, once, step.byte, step.file,
-                     print_nodes(run, step),
-                     step.other_file.empty()
-                         ? ""
-                         : fmt::format(", and byte {} of {}", step.other_byte, step.other_file));
+  return fmt::format(
+      "{}{}: byte {} of {} of {}{}", verb, once, damage.offset, damage.file, print_nodes(run, step),
+      damage.other_file.empty()
+          ? ""
+          : fmt::format(", and byte {} of {}", damage.other_offset, damage.other_file));
 }
 
 /// REQUIRES: `name` is the name of a file of a node. The parser has checked that.
@@ -67,24 +69,27 @@ bitcask::FileId file_named(std::string_view name) {
 }
 
 bool no_such_byte(RunState& run, const Step& step) {
-  const std::string other = step.other_file.empty() ? ""
-                                                    : fmt::format(", or no byte {} in a file {}",
-                                                                  step.other_byte, step.other_file);
+  const auto& damage = step.args<DamageArgs>();
+  const std::string other =
+      damage.other_file.empty()
+          ? ""
+          : fmt::format(", or no byte {} in a file {}", damage.other_offset, damage.other_file);
   return run.mistake(step, fmt::format("{} has no byte {} in a file {}{}", print_nodes(run, step),
-                                       step.byte, step.file, other));
+                                       damage.offset, damage.file, other));
 }
 
 bool do_rot(RunState& run, const Step& step) {
+  const auto& damage = step.args<DamageArgs>();
   const NodeId node = node_of(run, step);
-  if (!step.file.empty()) {
-    return run.controls().rot_byte(node, file_named(step.file), step.byte) ||
+  if (!damage.file.empty()) {
+    return run.controls().rot_byte(node, file_named(damage.file), damage.offset) ||
            no_such_byte(run, step);
   }
-  if (run.controls().rot_entry(node, LogIndex{step.entry}, step.byte)) return true;
+  if (run.controls().rot_entry(node, LogIndex{damage.entry}, damage.offset)) return true;
   return run.mistake(
-      step,
-      fmt::format("{} has no durable entry {}{}", print_nodes(run, step), step.entry,
-                  step.byte == 0 ? " with a payload" : fmt::format(" with a byte {}", step.byte)));
+      step, fmt::format("{} has no durable entry {}{}", print_nodes(run, step), damage.entry,
+                        damage.offset == 0 ? " with a payload"
+                                           : fmt::format(" with a byte {}", damage.offset)));
 }
 
 SectorFaultKind blemish_of(Verb verb) {
@@ -104,45 +109,52 @@ bool may_lack_witness(const Host& host, const DiskBlemished& blemish, VirtualTim
 
 /// Only one sector of the page goes bad. The other faults hit the whole page.
 bool do_blemish_by_file(RunState& run, const Step& step) {
+  const auto& damage = step.args<DamageArgs>();
   DiskBlemished blemish{.kind = blemish_of(step.verb),
-                        .file = file_named(step.file),
-                        .offset = step.byte,
-                        .once = step.once};
+                        .file = file_named(damage.file),
+                        .offset = damage.offset,
+                        .once = damage.once};
   if (step.verb == Verb::bad_sector) {
-    blemish.sectors = static_cast<u8>(1U << step.byte % kPageBytes / kSectorBytes);
+    blemish.sectors = static_cast<u8>(1U << damage.offset % kPageBytes / kSectorBytes);
   }
-  if (!step.other_file.empty()) blemish.other = file_named(step.other_file);
-  blemish.other_offset = step.other_byte;
+  if (!damage.other_file.empty()) blemish.other = file_named(damage.other_file);
+  blemish.other_offset = damage.other_offset;
   const Host& host = run.world.host(node_of(run, step));
   if (may_lack_witness(host, blemish, run.world.now())) run.exceeds_model = true;
   return run.controls().blemish_place(node_of(run, step), blemish) || no_such_byte(run, step);
 }
 
 bool do_blemish(RunState& run, const Step& step) {
-  if (!step.file.empty()) return do_blemish_by_file(run, step);
-  if (run.controls().blemish_entry(node_of(run, step), blemish_of(step.verb), LogIndex{step.entry},
-                                   LogIndex{step.other}, step.once)) {
+  const auto& damage = step.args<DamageArgs>();
+  if (!damage.file.empty()) return do_blemish_by_file(run, step);
+  if (run.controls().blemish_entry(node_of(run, step), blemish_of(step.verb),
+                                   LogIndex{damage.entry}, LogIndex{damage.other_entry},
+                                   damage.once)) {
     return true;
   }
   return run.mistake(
       step, fmt::format("{} has no durable entry {}{} with a payload", print_nodes(run, step),
-                        step.entry, step.other == 0 ? "" : fmt::format(" or {}", step.other)));
+                        damage.entry,
+                        damage.other_entry == 0 ? "" : fmt::format(" or {}", damage.other_entry)));
 }
 
 bool do_lose_file(RunState& run, const Step& step) {
+  const auto& damage = step.args<DamageArgs>();
   const NodeId node = node_of(run, step);
   run.controls().crash(node, CrashKind::machine);
   if (!run.settle()) return false;
-  if (run.controls().lose_file(node, file_named(step.file))) return true;
-  return run.mistake(step, fmt::format("{} has no file {}", print_nodes(run, step), step.file));
+  if (run.controls().lose_file(node, file_named(damage.file))) return true;
+  return run.mistake(step, fmt::format("{} has no file {}", print_nodes(run, step), damage.file));
 }
 
 std::string tell_lose_file(const RunState& run, const Step& step) {
-  return fmt::format("lost: {} of {}", step.file, print_nodes(run, step));
+  return fmt::format("lost: {} of {}", step.args<DamageArgs>().file, print_nodes(run, step));
 }
 
 RangeDamaged range_of(const Step& step) {
-  RangeDamaged range{.file = file_named(step.file), .offset = step.byte, .bytes = step.bytes};
+  const auto& damage = step.args<DamageArgs>();
+  RangeDamaged range{
+      .file = file_named(damage.file), .offset = damage.offset, .bytes = damage.length};
   if (step.verb == Verb::stale_range) range.fault = RangeFault::stale;
   if (step.verb == Verb::truncate_file) range.fault = RangeFault::truncated;
   return range;
@@ -172,94 +184,67 @@ bool do_mend(RunState& run, const Step& step) {
 }
 
 constexpr std::array kVerbsOfPages{
-    VerbRow{
-        .verb = Verb::rot,
-        .key = {"rot", kNode, &Step::nodes,
-                "One bit flips on the platter: in an entry of this node's log, or in a byte of a "
-                "file"},
-        .may_have = {"file", "entry", "byte"},
-        .wrong = wrong_page,
-        .is_fault = always,
-        .tell = tell_page,
-        .act = do_rot},
-    VerbRow{
-        .verb = Verb::bad_sector,
-        .key = {"bad_sector", kNode, &Step::nodes,
-                "Reads fail on the page that holds an entry, or on the sector of a byte of a file"},
-        .may_have = {"file", "entry", "byte"},
-        .wrong = wrong_page,
-        .is_fault = always,
-        .tell = tell_page,
-        .act = do_blemish},
-    VerbRow{.verb = Verb::stale_read,
-            .key = {"stale_read", kNode, &Step::nodes,
-                    "The page of an entry, or of a byte of a file, reads as it was before it was "
-                    "written"},
-            .may_have = {"file", "entry", "byte", "once"},
-            .wrong = wrong_page,
-            .is_fault = always,
-            .tell = tell_page,
-            .act = do_blemish},
-    VerbRow{.verb = Verb::misdirected_read,
-            .key = {"misdirected_read", kNode, &Step::nodes,
-                    "Reads of the page of an entry, or of a byte of a file, return another page"},
-            .may_have = {"file", "entry", "byte", "other", "other_file", "other_byte"},
-            .wrong = wrong_page,
-            .is_fault = always,
-            .tell = tell_page,
-            .act = do_blemish},
-    VerbRow{
-        .verb = Verb::misdirected_write,
-        .key = {"misdirected_write", kNode, &Step::nodes,
-                "The page of an entry, or of a byte of a file, was written over another page, and "
-                "not to its own place"},
-        .may_have = {"file", "entry", "byte", "other", "other_file", "other_byte"},
-        .wrong = wrong_page,
-        .is_fault = always,
-        .tell = tell_page,
-        .act = do_blemish},
-    VerbRow{.verb = Verb::lose_file,
-            .key = {"lose_file", kNode, &Step::nodes,
-                    "Cuts the power of this machine if it runs, and removes one of its files"},
-            .needs = {"file"},
-            .is_fault = always,
-            .tell = tell_lose_file,
-            .act = do_lose_file},
-    VerbRow{
-        .verb = Verb::zero_range,
-        .key =
-            {"zero_range", kNode, &Step::nodes,
-             "Cuts the power of this machine if it runs, and fills a range of a file with zeros"},
-        .needs = {"file"},
-        .may_have = {"byte", "bytes"},
-        .is_fault = always,
-        .tell = tell_damage_range,
-        .act = do_damage_range},
-    VerbRow{.verb = Verb::stale_range,
-            .key = {"stale_range", kNode, &Step::nodes,
-                    "Cuts the power of this machine if it runs, and gives a range of a file the "
-                    "older content of its blocks"},
-            .needs = {"file"},
-            .may_have = {"byte", "bytes"},
-            .is_fault = always,
-            .tell = tell_damage_range,
-            .act = do_damage_range},
-    VerbRow{.verb = Verb::truncate_file,
-            .key = {"truncate_file", kNode, &Step::nodes,
-                    "Cuts the power of this machine if it runs, and cuts a file off at a byte"},
-            .needs = {"file"},
-            .may_have = {"byte"},
-            .is_fault = always,
-            .tell = tell_damage_range,
-            .act = do_damage_range},
-    VerbRow{
-        .verb = Verb::mend,
-        .key =
-            {"mend", kNodes, &Step::nodes,
+    verb_row<DamageArgs>(
+        Verb::rot, "rot", kNode, do_rot,
+        "One bit flips on the platter: in an entry of this node's log, or in a byte of a file",
+        {.may_have = {"file", "entry", "byte"},
+         .wrong = wrong_page,
+         .is_fault = always,
+         .tell = tell_page}),
+    verb_row<DamageArgs>(
+        Verb::bad_sector, "bad_sector", kNode, do_blemish,
+        "Reads fail on the page that holds an entry, or on the sector of a byte of a file",
+        {.may_have = {"file", "entry", "byte"},
+         .wrong = wrong_page,
+         .is_fault = always,
+         .tell = tell_page}),
+    verb_row<DamageArgs>(
+        Verb::stale_read, "stale_read", kNode, do_blemish,
+        "The page of an entry, or of a byte of a file, reads as it was before it was written",
+        {.may_have = {"file", "entry", "byte", "once"},
+         .wrong = wrong_page,
+         .is_fault = always,
+         .tell = tell_page}),
+    verb_row<DamageArgs>(
+        Verb::misdirected_read, "misdirected_read", kNode, do_blemish,
+        "Reads of the page of an entry, or of a byte of a file, return another page",
+        {.may_have = {"file", "entry", "byte", "other", "other_file", "other_byte"},
+         .wrong = wrong_page,
+         .is_fault = always,
+         .tell = tell_page}),
+    verb_row<DamageArgs>(
+        Verb::misdirected_write, "misdirected_write", kNode, do_blemish,
+        "The page of an entry, or of a byte of a file, was written over another page, and not to "
+        "its own place",
+        {.may_have = {"file", "entry", "byte", "other", "other_file", "other_byte"},
+         .wrong = wrong_page,
+         .is_fault = always,
+         .tell = tell_page}),
+    verb_row<DamageArgs>(Verb::lose_file, "lose_file", kNode, do_lose_file,
+                         "Cuts the power of this machine if it runs, and removes one of its files",
+                         {.needs = {"file"}, .is_fault = always, .tell = tell_lose_file}),
+    verb_row<DamageArgs>(
+        Verb::zero_range, "zero_range", kNode, do_damage_range,
+        "Cuts the power of this machine if it runs, and fills a range of a file with zeros",
+        {.needs = {"file"},
+         .may_have = {"byte", "bytes"},
+         .is_fault = always,
+         .tell = tell_damage_range}),
+    verb_row<DamageArgs>(Verb::stale_range, "stale_range", kNode, do_damage_range,
+                         "Cuts the power of this machine if it runs, and gives a range of a file "
+                         "the older content of its blocks",
+                         {.needs = {"file"},
+                          .may_have = {"byte", "bytes"},
+                          .is_fault = always,
+                          .tell = tell_damage_range}),
+    verb_row<DamageArgs>(
+        Verb::truncate_file, "truncate_file", kNode, do_damage_range,
+        "Cuts the power of this machine if it runs, and cuts a file off at a byte",
+        {.needs = {"file"}, .may_have = {"byte"}, .is_fault = always, .tell = tell_damage_range}),
+    verb_row(Verb::mend, "mend", kNodes, do_mend,
              "Undoes what bad, stale and misdirected pages and lost files did to these nodes; rot, "
-             "damaged ranges and wipes stay"},
-        .story = "disk mended",
-        .act = do_mend},
+             "damaged ranges and wipes stay",
+             {.story = "disk mended", .needs_effect = true}),
 };
 
 }  // namespace

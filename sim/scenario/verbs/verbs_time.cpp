@@ -5,7 +5,6 @@
 #include <fmt/format.h>
 
 #include "core/base/quantity.hpp"
-#include "sim/scenario/file/forms.hpp"
 #include "sim/scenario/syntax/shapes.hpp"
 #include "sim/scenario/verbs/verbs.hpp"
 
@@ -42,50 +41,52 @@ bool any_node_works(const World& world) {
   });
 }
 
-bool is_met(const RunState& run, const Step& step) {
-  if (!step.claims.empty()) return !first_broken(run, step.claims);
-  if (step.word == "leader") return new_leader(run);
-  if (step.word == "answered") return all_answered(run);
+bool is_met(const RunState& run, const ConditionArgs& until) {
+  if (!until.claims.empty()) return !first_broken(run, until.claims);
+  if (until.keyword == "leader") return new_leader(run);
+  if (until.keyword == "answered") return all_answered(run);
   return run.world.idle() && disks_idle(run.world) && !any_node_works(run.world);
 }
 
-std::string awaited(const RunState& run, const Step& step) {
-  if (!step.claims.empty()) return first_broken(run, step.claims).value_or("");
-  if (step.word == "leader") {
+std::string awaited(const RunState& run, const ConditionArgs& until) {
+  if (!until.claims.empty()) return first_broken(run, until.claims).value_or("");
+  if (until.keyword == "leader") {
     return fmt::format("no node leads a term later than {}", run.named.value);
   }
-  if (step.word == "answered") return "a proposal has no answer";
+  if (until.keyword == "answered") return "a proposal has no answer";
   return "messages or disk operations are still under way";
 }
 
 bool do_until(RunState& run, const Step& step) {
-  const VirtualTime limit = run.world.now() + step.within;
+  const auto& until = step.args<ConditionArgs>();
+  const VirtualTime limit = run.world.now() + until.timeout;
   // A cluster can become idle between two events, so this is checked every millisecond.
-  const Duration pace = step.word == "idle" ? milliseconds(1) : step.within;
-  if (!run.run_until(limit, pace, [&] { return is_met(run, step); })) {
+  const Duration pace = until.keyword == "idle" ? milliseconds(1) : until.timeout;
+  if (!run.run_until(limit, pace, [&] { return is_met(run, until); })) {
     if (!run.violation) {
       run.fail(ViolationKind::liveness, "until",
                fmt::format("{} (line {}): not within {}: {}", step.path, step.line,
-                           print(step.within), awaited(run, step)));
+                           print(until.timeout), awaited(run, until)));
     }
     return false;
   }
-  if (step.as.empty()) return true;
+  if (until.leader_name.empty()) return true;
   const NodeId leader = run.world.leader();
-  run.bindings.name_node(step.as, leader);
+  run.bindings.name_node(until.leader_name, leader);
   run.named = run.world.raft(leader)->term;
   run.say(fmt::format("n{}, the leader of term {}, is called \"{}\"", leader.value, run.named.value,
-                      step.as));
+                      until.leader_name));
   return true;
 }
 
 std::optional<ParseError> wrong_until(const StepText& text) {
-  if (text.step.as.empty() || text.step.word == "leader") return std::nullopt;
+  const auto& until = text.step.args<ConditionArgs>();
+  if (until.leader_name.empty() || until.keyword == "leader") return std::nullopt;
   return text.error("as", "\"until\" can have \"as\" only if it waits for \"leader\"");
 }
 
 std::optional<ParseError> wrong_chaos(const StepText& text) {
-  const Duration every = text.step.span;
+  const Duration every = text.step.args<IntervalArgs>().interval;
   if (every == Duration{0} || (every >= milliseconds(1) && every <= seconds(3600))) return {};
   return text.error("chaos", "expected 0s, or a duration from 1ms to 1h");
 }
@@ -100,14 +101,47 @@ std::vector<NodeId> nodes_of_logs(const RunState& run, const std::vector<Claim>&
 }
 
 bool do_expect(RunState& run, const Step& step) {
-  for (const Claim& claim : step.claims) {
+  const auto& expected = step.args<ConditionArgs>();
+  for (const Claim& claim : expected.claims) {
     const auto why = broken(claim, run.world, run.tally, run.bindings);
     if (!why) continue;
     run.fail(ViolationKind::safety, "expectation",
              fmt::format("{} (line {}): {}", claim.path, claim.line, *why));
     return false;
   }
-  if (run.watcher != nullptr) say_logs(run, nodes_of_logs(run, step.claims));
+  if (run.watcher != nullptr) say_logs(run, nodes_of_logs(run, expected.claims));
+  return true;
+}
+
+bool do_run(RunState& run, const Step& step) {
+  return run.run_for(step.args<IntervalArgs>().interval);
+}
+
+bool do_by_hand(RunState& run, const Step& step) {
+  take_over(run, step.args<ByHandArgs>().kinds);
+  return true;
+}
+
+std::string describe_redraw(const RunState&, const Step& step) {
+  return fmt::format("random draws start anew, from {}", step.args<RedrawArgs>().seed);
+}
+
+bool do_redraw(RunState& run, const Step& step) {
+  run.change().fork(step.args<RedrawArgs>().seed);
+  return true;
+}
+
+bool is_chaos_on(const Step& step) { return step.args<IntervalArgs>().interval != Duration{0}; }
+
+std::string describe_chaos(const RunState&, const Step& step) {
+  if (!is_chaos_on(step)) return "no new random fault comes";
+  return fmt::format("a random fault comes every {}", print(step.args<IntervalArgs>().interval));
+}
+
+bool do_chaos(RunState& run, const Step& step) {
+  run.has_had_chaos = true;
+  World& world = run.change();
+  world.faults().set_chaos(step.args<IntervalArgs>().interval, world.schedule());
   return true;
 }
 
@@ -117,63 +151,33 @@ std::span<const VerbRow> verbs_of_time() {
   static const ValueShape kCondition{
       .kind = Kind::condition, .words = kConditionWords, .form = &expectation_form()};
   static const std::array kRows{
-      VerbRow{.verb = Verb::run,
-              .key = {"run", kDuration, &Step::span, "This much time passes"},
-              .act = [](RunState& run, const Step& step) { return run.run_for(step.span); }},
-      VerbRow{
-          .verb = Verb::until,
-          .key =
-              {"until", kCondition, &Step::claims,
-               "Time passes until a node leads a later term than all leaders that have a name "
-               "(leader), all proposals are answered (answered), no message and no disk operation "
-               "is under way (idle), or an expectation holds"},
-          .may_have = {"as", "within"},
-          .wrong = wrong_until,
-          .act = do_until},
-      VerbRow{
-          .verb = Verb::expect,
-          .key = {"expect", form_shape(expectation_form()), &Step::claims, "All of this holds now"},
-          .act = do_expect},
-      VerbRow{
-          .verb = Verb::by_hand,
-          .key = {"by_hand", kByHand, &Step::words,
-                  "From now on this happens only when the script says so, and all else by itself"},
-          .act =
-              [](RunState& run, const Step& step) {
-                take_over(run, step.words);
-                return true;
-              }},
-      VerbRow{.verb = Verb::redraw,
-              .key = {"redraw", kTerm, &Step::seed,
-                      "Random draws start anew from this number, as after a fork"},
-              .tell =
-                  [](const RunState&, const Step& step) {
-                    return fmt::format("random draws start anew, from {}", step.seed);
-                  },
-              .act =
-                  [](RunState& run, const Step& step) {
-                    run.change().fork(step.seed);
-                    return true;
-                  }},
-      VerbRow{.verb = Verb::chaos,
-              .key = {"chaos", kDuration, &Step::span,
-                      "From now on, random crashes, power cuts, pauses and partitions come at this "
-                      "mean interval, and no other class of faults does. 0s: none comes"},
-              .wrong = wrong_chaos,
-              .is_fault = [](const Step& step) { return step.span != Duration{0}; },
-              .tell =
-                  [](const RunState&, const Step& step) {
-                    return step.span == Duration{0}
-                               ? std::string{"no new random fault comes"}
-                               : fmt::format("a random fault comes every {}", print(step.span));
-                  },
-              .act =
-                  [](RunState& run, const Step& step) {
-                    run.has_had_chaos = true;
-                    World& world = run.change();
-                    world.faults().set_chaos(step.span, world.schedule());
-                    return true;
-                  }},
+      verb_row<IntervalArgs>(Verb::run, "run", kDuration, do_run, "This much time passes",
+                             {.value = field<&IntervalArgs::interval>}),
+      verb_row<ConditionArgs>(
+          Verb::until, "until", kCondition, do_until,
+          "Time passes until a node leads a later term than all leaders that have a name (leader), "
+          "all proposals are answered (answered), no message and no disk operation is under way "
+          "(idle), or an expectation holds",
+          {.value = field<&ConditionArgs::claims>,
+           .may_have = {"as", "within"},
+           .wrong = wrong_until}),
+      verb_row<ConditionArgs>(Verb::expect, "expect", form_shape(expectation_form()), do_expect,
+                              "All of this holds now", {.value = field<&ConditionArgs::claims>}),
+      verb_row<ByHandArgs>(
+          Verb::by_hand, "by_hand", kByHand, do_by_hand,
+          "From now on this happens only when the script says so, and all else by itself",
+          {.value = field<&ByHandArgs::kinds>}),
+      verb_row<RedrawArgs>(Verb::redraw, "redraw", kTerm, do_redraw,
+                           "Random draws start anew from this number, as after a fork",
+                           {.value = field<&RedrawArgs::seed>, .tell = describe_redraw}),
+      verb_row<IntervalArgs>(
+          Verb::chaos, "chaos", kDuration, do_chaos,
+          "From now on, random crashes, power cuts, pauses and partitions come at this mean "
+          "interval, and no other class of faults does. 0s: none comes",
+          {.value = field<&IntervalArgs::interval>,
+           .wrong = wrong_chaos,
+           .is_fault = is_chaos_on,
+           .tell = describe_chaos}),
   };
   return kRows;
 }

@@ -2,9 +2,9 @@
 // and shrunk.
 #include <algorithm>
 
-#include "sim/scenario/coverage/fault_report.hpp"
 #include "sim/scenario/coverage/ledger.hpp"
 #include "sim/scenario/file/write.hpp"
+#include "sim/scenario/run/fault_report.hpp"
 #include "sim/search/record.hpp"
 #include "sim/search/rewrites.hpp"
 #include "sim/search/shrink.hpp"
@@ -38,9 +38,9 @@ TEST_CASE("versions and upgrades stay the same when they are written and read ag
   CHECK(options.versions == scenario.versions);
   REQUIRE(scenario.script.size() == 3);
   CHECK(scenario.script[0].verb == Verb::upgrade);
-  CHECK(scenario.script[0].version == -1);
+  CHECK(scenario.script[0].args<CrashArgs>().version == -1);
   CHECK(scenario.script[0].nodes.size() == 2);
-  CHECK(scenario.script[1].under_way == "log");
+  CHECK(scenario.script[1].args<CrashArgs>().in_flight_lane == "log");
   const std::string text = write(scenario, options, "{}");
   const auto again = parse(text);
   REQUIRE(again);

@@ -71,10 +71,25 @@ scenario::Scenario of_faults(const std::string& faults) {
   return *scenario;
 }
 
+/// The arguments of `step`, or the defaults if its verb has another type.
+template <class Args>
+Args args_or_defaults(const scenario::Step& step) {
+  return step.args_if<Args>() == nullptr ? Args{} : step.args<Args>();
+}
+
 auto written_parts(const scenario::Step& step) {
-  return std::tie(step.verb, step.nodes, step.file, step.error, step.byte, step.other_file,
-                  step.other_byte, step.bytes, step.flip, step.lane, step.under_way, step.once,
-                  step.version, step.ppm, step.ms, step.ns);
+  const auto damage = args_or_defaults<scenario::DamageArgs>(step);
+  const auto fail = args_or_defaults<scenario::FailArgs>(step);
+  const auto read = args_or_defaults<scenario::FinishReadArgs>(step);
+  const auto finish = args_or_defaults<scenario::FinishArgs>(step);
+  const auto message = args_or_defaults<scenario::MessageArgs>(step);
+  const auto crash = args_or_defaults<scenario::CrashArgs>(step);
+  const auto clock = args_or_defaults<scenario::ClockArgs>(step);
+  return std::make_tuple(step.verb, step.nodes, damage.file, damage.offset, damage.length,
+                         damage.other_file, damage.other_offset, damage.once, fail.file,
+                         fail.offset, fail.length, read.file, read.offset, finish.error,
+                         finish.lane, message.flipped_bit, crash.in_flight_lane, crash.version,
+                         clock.drift_ppm, clock.jump_ms, clock.jump_ns);
 }
 
 /// Checks that the steps in the recording's file equal those of the recording.

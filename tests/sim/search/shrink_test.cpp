@@ -262,8 +262,7 @@ TEST_CASE("the step that makes a node leader says so, and no other step does") {
 }
 
 scenario::Step step_of(scenario::Verb verb, u32 node) {
-  scenario::Step step;
-  step.verb = verb;
+  scenario::Step step{verb};
   step.nodes.push_back({.number = node, .name = {}});
   return step;
 }
@@ -287,7 +286,8 @@ TEST_CASE("released timers and disks run by themselves only from that step on") 
   CHECK(later.scenario.by_hand == recording.scenario.by_hand);
   CHECK(count_of(later, Verb::wake) == 1);
   CHECK(later.scenario.script[2].verb == Verb::by_hand);
-  CHECK(later.scenario.script[2].words == std::vector<std::string>{"disks"});
+  CHECK(later.scenario.script[2].args<scenario::ByHandArgs>().kinds ==
+        std::vector<std::string>{"disks"});
   const Recording released = with_disk_released_from(recording, 1, 3);
   CHECK(count_of(released, Verb::finish) == 2);
   CHECK(released.scenario.script[3].verb == Verb::release_disk);
@@ -308,7 +308,7 @@ TEST_CASE("messages flow by themselves up to a step, and a silent node crashes")
   CHECK(free.by_hand == std::vector<std::string>{"timers"});
   REQUIRE(free.script.size() == 4);
   CHECK(free.script[2].verb == scenario::Verb::by_hand);
-  CHECK(free.script[2].words == scenario->by_hand);
+  CHECK(free.script[2].args<scenario::ByHandArgs>().kinds == scenario->by_hand);
   CHECK(free.script[3].verb == scenario::Verb::exchange);
 
   const auto script = with_silent_nodes_down(exact).scenario.script;
@@ -323,15 +323,16 @@ TEST_CASE("consecutive disk operations are done in one step, unless one of them 
   recording.scenario.script = {step_of(Verb::finish, 1), step_of(Verb::finish, 1),
                                step_of(Verb::finish, 2), step_of(Verb::finish, 1),
                                step_of(Verb::finish, 1)};
-  recording.scenario.script[0].lane = recording.scenario.script[1].lane = "log";
-  recording.scenario.script[4].error = "io";
+  recording.scenario.script[0].args<scenario::FinishArgs>().lane =
+      recording.scenario.script[1].args<scenario::FinishArgs>().lane = "log";
+  recording.scenario.script[4].args<scenario::FinishArgs>().error = "io";
   const auto all = with_all_finished(recording).scenario.script;
   REQUIRE(all.size() == 4);
-  CHECK(all[0].all);
-  CHECK(all[0].lane == "log");
-  CHECK(!all[1].all);
-  CHECK(!all[2].all);
-  CHECK(all[3].error == "io");
+  CHECK(all[0].args<scenario::FinishArgs>().all);
+  CHECK(all[0].args<scenario::FinishArgs>().lane == "log");
+  CHECK(!all[1].args<scenario::FinishArgs>().all);
+  CHECK(!all[2].args<scenario::FinishArgs>().all);
+  CHECK(all[3].args<scenario::FinishArgs>().error == "io");
   CHECK(!with_finishes_at(recording, 2));
 }
 
@@ -340,16 +341,20 @@ TEST_CASE("any next read may fail, and a partial read brings one byte") {
   Recording recording;
   recording.scenario.script = {step_of(Verb::fail, 1), step_of(Verb::fail, 2),
                                step_of(Verb::fail, 3)};
-  for (scenario::Step& step : recording.scenario.script) step.operation = "read";
-  recording.scenario.script[2].operation = "sync";
-  recording.scenario.script[0].file = recording.scenario.script[1].file = "meta.0";
-  recording.scenario.script[0].bytes = recording.scenario.script[0].byte = 4096;
+  for (scenario::Step& step : recording.scenario.script) {
+    step.args<scenario::FailArgs>().operation = "read";
+  }
+  recording.scenario.script[2].args<scenario::FailArgs>().operation = "sync";
+  recording.scenario.script[0].args<scenario::FailArgs>().file =
+      recording.scenario.script[1].args<scenario::FailArgs>().file = "meta.0";
+  recording.scenario.script[0].args<scenario::FailArgs>().length =
+      recording.scenario.script[0].args<scenario::FailArgs>().offset = 4096;
   const auto any = with_any_reads(recording, 0, 3).scenario.script;
-  CHECK(any[0].file.empty());
-  CHECK(any[0].byte == 0);
-  CHECK(any[0].bytes == 1);
-  CHECK(any[1].bytes == 0);
-  CHECK(any[2].operation == "sync");
+  CHECK(any[0].args<scenario::FailArgs>().file.empty());
+  CHECK(any[0].args<scenario::FailArgs>().offset == 0);
+  CHECK(any[0].args<scenario::FailArgs>().length == 1);
+  CHECK(any[1].args<scenario::FailArgs>().length == 0);
+  CHECK(any[2].args<scenario::FailArgs>().operation == "sync");
 }
 
 TEST_CASE("steps between two turns are removed, or replaced by an exchange at the end") {

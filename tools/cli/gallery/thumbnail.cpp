@@ -152,7 +152,7 @@ Thumbnail::Thumbnail(const sim::scenario::Scenario& scenario, const Motif& motif
   for (const sim::scenario::Step& step : scenario.script) {
     if (!step.note.empty()) noted.push_back(&step);
     if (step.verb == sim::scenario::Verb::rot && noted.size() <= motif.note) {
-      logs_.at(step.nodes.front().number - 1).rotten = step.entry;
+      logs_.at(step.nodes.front().number - 1).rotten = step.args<sim::scenario::DamageArgs>().entry;
     }
   }
   SNOWFLK_ASSERT(motif.note >= 1 && motif.note < noted.size());

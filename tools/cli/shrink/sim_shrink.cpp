@@ -55,7 +55,7 @@ std::string as_json(const ShrunkFile& file, const Failure& failure, bool minimal
 std::string advice_on_claim(const sim::scenario::Scenario& shrunk, const Loaded& original,
                             const Failure& failure) {
   const bool acts = std::ranges::any_of(shrunk.script, [](const sim::scenario::Step& step) {
-    return step.claims.empty() || step.after.value != 0;
+    return step.claims().empty() || step.after.value != 0;
   });
   const std::string place =
       fmt::format("{} in {}", sim::search::place_of_claim(failure), original.name);

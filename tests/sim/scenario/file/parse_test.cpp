@@ -38,11 +38,12 @@ TEST_CASE("a small scenario is read as it is written") {
   CHECK(scenario->by_hand == std::vector<std::string>{"timers"});
   REQUIRE(scenario->script.size() == 4);
   CHECK(scenario->script[0].verb == Verb::until);
-  CHECK(scenario->script[0].within == seconds(3));
+  CHECK(scenario->script[0].args<ConditionArgs>().timeout == seconds(3));
   CHECK(scenario->script[1].nodes == std::vector{NodeRef{.number = 0, .name = "old"}});
   CHECK(scenario->script[1].after == seconds(1));
   CHECK(scenario->script[2].links.size() == 3);
-  CHECK(scenario->script[3].words == std::vector<std::string>{"SET", "x", "1"});
+  CHECK(scenario->script[3].args<RequestArgs>().command ==
+        std::vector<std::string>{"SET", "x", "1"});
   REQUIRE(scenario->expect.size() == 3);
   CHECK(scenario->expect[0].subject == Subject::role);
   CHECK(scenario->expect[1].expected.text == "OK");

@@ -70,10 +70,11 @@ TEST_CASE("every verb has one row, which does something") {
 TEST_CASE("the keys of a verb are different members of a step") {
   for (const VerbRow& row : verb_rows()) {
     INFO(row.key.name);
-    std::vector<StepMember> members{row.key.member};
+    Step step{row.verb};
+    std::vector<StepMember> members{row.key.member(step)};
     for (const auto& names : {row.needs, row.may_have}) {
       for (const std::string_view name : names) {
-        const StepMember member = key_beside_verb(name).member;
+        const StepMember member = key_beside_verb(name).member(step);
         INFO(name);
         CHECK(std::ranges::find(members, member) == members.end());
         members.push_back(member);

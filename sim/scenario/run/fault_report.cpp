@@ -1,4 +1,4 @@
-#include "sim/scenario/coverage/fault_report.hpp"
+#include "sim/scenario/run/fault_report.hpp"
 
 #include <tuple>
 

@@ -4,7 +4,7 @@
 #include <fmt/format.h>
 
 #include "sim/scenario/run/run_state.hpp"
-#include "sim/scenario/run/step_effect.hpp"
+#include "sim/scenario/verbs/step_effect.hpp"
 #include "sim/scenario/verbs/verbs.hpp"
 #include "sim/story/entries.hpp"
 
@@ -29,6 +29,7 @@ bool act(RunState& run, const Step& step) {
 /// The nodes make the snapshots of `start` themselves, so that the checks have seen all entries.
 /// Meanwhile no timer fires.
 bool compact_starting_logs(RunState& run) {
+  constexpr Duration kTimeout = seconds(10);
   std::vector<std::string> by_hand = run.scenario->by_hand;
   std::erase(by_hand, "disks");
   std::erase(by_hand, "reads");
@@ -38,14 +39,14 @@ bool compact_starting_logs(RunState& run) {
     const NodeId id = node_of(run, step);
     const auto wait = [&](auto is_done) {
       const auto done = [&] { return is_done(run.world.node(id)); };
-      return run.run_until(run.world.now() + step.within, step.within, done) ||
+      return run.run_until(run.world.now() + kTimeout, kTimeout, done) ||
              (!run.violation && run.mistake(step, "the node does not get to this snapshot"));
     };
     const LogIndex commit = run.scenario->start[id.value - 1].commit_index;
     if (!wait([&](const node::Node& node) { return node.applied_index() >= commit; })) return false;
     if (!act(run, step)) return false;
     const auto has_ended = [&](const node::Node& node) {
-      return node.store().floor().value == step.up_to && !node.is_compacting();
+      return node.store().floor().value == step.args<CompactArgs>().up_to && !node.is_compacting();
     };
     if (!wait(has_ended)) return false;
   }

@@ -1,18 +1,9 @@
-#include "sim/scenario/run/step_effect.hpp"
+#include "sim/scenario/verbs/step_effect.hpp"
 
-#include <algorithm>
-#include <array>
+#include "sim/scenario/verbs/verbs.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {
-
-constexpr auto kSwitchingVerbs = [] {
-  using enum Verb;
-  return std::array{isolate, cut,     heal,  split,  bridge,  ring,      jam,
-                    hold,    release, crash, stop,   restart, pause,     resume,
-                    compact, wake,    drift, jump,   advance, hold_disk, release_disk,
-                    fill,    free,    lie,   honest, mend};
-}();
 
 void add_host(const World& world, const Host& host, Digest& digest) {
   for (const bool flag : {host.paused, host.clients_cut, host.disk.is_full(), host.disk.is_lying(),
@@ -35,8 +26,8 @@ std::optional<Digest> reach_of(const RunState& run, const Step& step) {
   const Scenario& scenario = *run.scenario;
   // A random fault may have done the same a moment before, or the step may end one.
   if (scenario.recorded || scenario.swarm || scenario.file.find("faults") != nullptr) return {};
-  if (run.has_had_chaos) return {};
-  if (std::ranges::count(kSwitchingVerbs, step.verb) == 0 || !step.at.empty()) return {};
+  if (run.has_had_chaos || step.verb == Verb::none) return {};
+  if (!row_of(step.verb).needs_effect || step.is_deferred_crash()) return {};
   Digest digest;
   digest.add(run.world.counters().events);
   digest.add(run.world.links().holds().filters());

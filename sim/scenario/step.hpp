@@ -1,0 +1,146 @@
+// One step of a script: a verb, its targets, and the arguments of that verb.
+#pragma once
+
+#include <any>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/base/assert.hpp"
+#include "sim/base/time/time.hpp"
+#include "sim/scenario/step_args.hpp"
+
+namespace snowflk::sim::scenario {
+
+/// The verbs of a script. Each has a row in verbs_*.cpp: what it does, and which keys it takes.
+enum class Verb : u8 {
+  none,  // a note, or time that passes
+  run,
+  until,
+  expect,
+  propose,
+  give_up,
+  deliver,
+  drop,
+  duplicate,
+  exchange,
+  hold,
+  intercept,
+  release,
+  stream_up,
+  stream_down,
+  by_hand,
+  redraw,
+  chaos,
+  isolate,
+  cut,
+  heal,
+  split,
+  bridge,
+  ring,
+  jam,
+  crash,
+  power_cut,
+  stop,
+  restart,
+  pause,
+  resume,
+  wipe,
+  copy,
+  roll_back,
+  diverge,
+  replace,
+  change,
+  transfer,
+  call,
+  leave_out,
+  upgrade,
+  campaign,
+  compact,
+  wake,
+  drift,
+  jump,
+  advance,
+  hold_disk,
+  release_disk,
+  finish,
+  finish_read,
+  fail,
+  rot,
+  fill,
+  free,
+  bad_sector,
+  stale_read,
+  misdirected_read,
+  misdirected_write,
+  lose_file,
+  zero_range,
+  stale_range,
+  truncate_file,
+  mend,
+  lie,
+  honest,  // the last
+};
+std::string_view name_of(Verb verb);
+
+struct Step {
+  Step() = default;
+  explicit Step(Verb initial) { set_verb(initial); }
+
+  /// Changes the verb, and resets the arguments to the defaults of the new one.
+  void set_verb(Verb next);
+
+  /// The arguments, or null if those of the verb have another type.
+  template <class Args>
+  [[nodiscard]] Args* args_if() {
+    return std::any_cast<Args>(&args_);
+  }
+  template <class Args>
+  [[nodiscard]] const Args* args_if() const {
+    return std::any_cast<Args>(&args_);
+  }
+
+  /// REQUIRES: the arguments of the verb have this type.
+  template <class Args>
+  [[nodiscard]] Args& args() {
+    return checked(args_if<Args>());
+  }
+  template <class Args>
+  [[nodiscard]] const Args& args() const {
+    return checked(args_if<Args>());
+  }
+
+  /// The claims of `expect` or `until`; empty for other verbs.
+  [[nodiscard]] std::span<const Claim> claims() const;
+  /// Whether the step arms a crash that a later effect triggers.
+  [[nodiscard]] bool is_deferred_crash() const;
+
+  Verb verb = Verb::none;  // assign it directly only within a family, to keep the arguments
+  bool optional = false;   // the step is skipped if it has nothing to act on
+
+  // The targets. The shrinker filters and renumbers them without knowing the verb.
+  bool all_nodes = false;  // `nodes` is "all"
+  std::vector<NodeRef> nodes;
+  std::vector<LinkRef> links;
+
+  Duration after;          // the delay before the step
+  VirtualTime not_before;  // the recorded time; only in memory, a file has `after` instead
+  std::string note;
+  std::string path;  // $.script[3]
+  u32 line = 0;
+
+ private:
+  template <class Args>
+  static Args& checked(Args* args_of_verb) {
+    SNOWFLK_ASSERT(args_of_verb != nullptr);
+    return *args_of_verb;
+  }
+
+  std::any args_;  // Not a variant, which every file that copies a scenario would instantiate.
+};
+
+/// Whether the step injects a fault, such as a crash, a cut link or a duplicated message.
+bool is_fault(const Step& step);
+
+}  // namespace snowflk::sim::scenario

@@ -1,0 +1,149 @@
+// The arguments of steps, with one type for each family of verbs. A verb's row names its type, and
+// verbs/step_keys.cpp maps the keys of a file to these members and describes them.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/base/time/time.hpp"
+#include "sim/scenario/syntax/expectation.hpp"
+
+namespace snowflk::sim::scenario {
+
+/// run, chaos
+struct IntervalArgs {
+  Duration interval = {};
+};
+
+/// until, expect
+struct ConditionArgs {
+  std::vector<Claim> claims = {};
+  std::string keyword = {};  // one of kConditionWords, instead of claims
+  Duration timeout = seconds(10);
+  std::string leader_name = {};
+};
+
+struct ByHandArgs {
+  std::vector<std::string> kinds = {};  // the manually scheduled events: some of kByHandWords
+};
+
+struct RedrawArgs {
+  u64 seed = 0;
+};
+
+/// propose, call, change, transfer, give_up
+struct RequestArgs {
+  std::vector<std::string> command = {};
+  std::string name = {};  // later steps refer to the request by it
+  u64 client = 0;
+  std::string membership_change = {};
+  std::vector<NodeRef> transfer_via = {};
+
+  /// Views of the words of `command`.
+  [[nodiscard]] std::vector<std::string_view> words() const {
+    return {command.begin(), command.end()};
+  }
+};
+
+/// deliver, drop, duplicate, hold, intercept, release
+struct MessageArgs {
+  // Which messages match.
+  std::string type = {};
+  u64 sent_in = 0;
+  std::optional<u64> term = {};
+  std::optional<u64> last_entry = {};
+  std::optional<bool> entries = {};
+  std::optional<bool> granted = {};
+
+  // Which of the matching messages are picked.
+  u64 number = 1;
+  bool newest = false;
+  bool all = false;
+  u64 frame = 0;    // only in memory: frame_hash() of the recorded message
+  u64 ordinal = 0;  // the fallback for `frame`: its number among those of its type on its link
+
+  // How they are corrupted.
+  std::optional<u64> flipped_bit = {};
+  std::string impossible = {};
+};
+
+struct HealArgs {
+  std::string order = {};
+};
+
+/// crash, power_cut, upgrade
+struct CrashArgs {
+  std::string trigger = {};  // such as "before sync"; empty: crash now
+  std::string unsynced = {};
+  std::string keep = {};
+  std::string in_flight_lane = {};
+  i64 version = 0;
+};
+
+struct RestartArgs {
+  bool bootstrap = false;
+  bool wrong_members = false;
+};
+
+struct LeaveOutArgs {
+  std::string fault = {};
+};
+
+struct CampaignArgs {
+  bool pre_vote = true;
+};
+
+struct CompactArgs {
+  u64 up_to = 0;
+};
+
+struct WakeArgs {
+  bool if_due = false;  // only in memory: skip the step unless the deadline has passed
+};
+
+inline constexpr i64 kNanosecondsPerMs = milliseconds(1).value;
+
+/// drift, jump, advance
+struct ClockArgs {
+  i64 drift_ppm = 0;
+  i64 jump_ms = 0;
+  i64 jump_ns = 0;
+  Duration advance = {};
+};
+
+struct FinishArgs {
+  std::string operation = {};
+  std::string lane = {};
+  std::string error = {};
+  bool all = false;
+};
+
+struct FinishReadArgs {
+  std::string file = {};
+  u64 offset = 0;
+  u64 number = 1;
+};
+
+struct FailArgs {
+  std::string operation = {};
+  std::string file = {};
+  u64 offset = 0;
+  u64 length = 0;  // of a short read; 0: the read fails
+};
+
+/// The verbs that corrupt stored data, at an offset in a file or in a log entry.
+struct DamageArgs {
+  std::string file = {};
+  u64 entry = 0;
+  u64 offset = 0;
+  u64 length = 0;
+  bool once = false;
+
+  // The other page of a misdirected read or write.
+  std::string other_file = {};
+  u64 other_entry = 0;
+  u64 other_offset = 0;
+};
+
+}  // namespace snowflk::sim::scenario

@@ -1,0 +1,168 @@
+#include "sim/scenario/syntax/expectation.hpp"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "core/base/assert.hpp"
+#include "sim/scenario/syntax/shapes.hpp"
+
+namespace snowflk::sim::scenario {
+namespace {
+
+Form event_form() {
+  Form form{.name = "a list of events", .keys = {}};
+  for (const std::string_view word : event_words()) {
+    form.keys.push_back(Key{.name = word, .shape = kNumber, .means = "How often it happened"});
+  }
+  return form;
+}
+
+struct SubjectRow {
+  Subject subject = Subject::role;
+  std::string_view name;
+  ValueShape shape;
+  std::string_view description;
+};
+
+std::span<const SubjectRow> subject_rows() {
+  using enum Subject;
+  static const Form kEventForm = event_form();
+  static constexpr ValueShape kEvents = form_shape(kEventForm);
+  static constexpr ValueShape kEventsOfNode{.kind = Kind::by_node, .element = &kEvents};
+  static constexpr auto kRows = std::to_array<SubjectRow>({
+      {role, "role", kRolesOfNode,
+       "The role or state of each of these nodes; of a list, any of it"},
+      {role_not, "role_not", kRolesOfNode,
+       "Each of these nodes has another role or state than these"},
+      {term, "term", kNumberOfNode, "The current term of each of these nodes"},
+      {term_min, "term_min", kNumberOfNode,
+       "The current term of each of these nodes is at least this"},
+      {vote, "vote", kVoteOfNode,
+       "The node that each of these nodes voted for in its current term; 0: none"},
+      {follows, "follows", kVoteOfNode,
+       "The node that each of these nodes takes for its leader; 0: none, as a leader does"},
+      {members, "members", kTextOfNode,
+       "The configuration of each of these nodes: \"voters n1 n2 n4 (joint with n1 n2 n3), "
+       "learners n5\", or \"removed\""},
+      {voters, "voters", kNodesOfNode,
+       "The voters in the configuration of each of these nodes; in a joint one, the new "
+       "voters"},
+      {joint, "joint", kFlagOfNode, "Whether the configuration of each of these nodes is joint"},
+      {leases, "leases", kNumber, "How many nodes have a lease now"},
+      {log, "log", kLogOfNode, "The terms of all entries of each of these nodes, from index 1 on"},
+      {first_index, "first_index", kNumberOfNode,
+       "The index at which the log of each of these nodes begins"},
+      {last_index, "last_index", kNumberOfNode,
+       "The index of the last entry of each of these nodes"},
+      {commit, "commit", kNumberOfNode, "The commit index of each of these nodes"},
+      {commit_min, "commit_min", kNumberOfNode,
+       "The commit index of each of these nodes is at least this"},
+      {commit_max, "commit_max", kNumberOfNode,
+       "The commit index of each of these nodes is at most this"},
+      {applied, "applied", kNumberOfNode,
+       "The index of the last entry that each of these nodes has applied"},
+      {value, "value", kValues,
+       "The value of each of these keys on every node that is up; null: none"},
+      {value_at, "value_at", kValuesOfNode,
+       "The values of keys on each of these nodes; null: none"},
+      {state, "state", kFields,
+       "These fields of the state of a user's type, on every member that is up"},
+      {state_at, "state_at", kFieldsOfNode, "The fields of that state on each of these nodes"},
+      {reply, "reply", kReplies,
+       "The reply to each of these proposals; null: nil; a list or an object: all its elements "
+       "or fields"},
+      {outcome, "outcome", kOutcomes, "How each of these proposals ended"},
+      {leader, "leader", kVoter, "The leader of the latest term that has one; 0: no node leads"},
+      {leaders, "leaders", kNumber, "How many nodes lead now, each in a term of its own"},
+      {logs_equal, "logs_equal", kBoolean, "Whether all members that are up have the same log"},
+      {term_max, "term_max", kNumberOfAll,
+       "No node, or none of these nodes, is in a later term than this"},
+      {leaders_per_term_max, "leaders_per_term_max", kNumber, "No term had more leaders than this"},
+      {elections_max, "elections_max", kNumber,
+       "No more elections than this were started so far, by all nodes together"},
+      {leaderships_max, "leaderships_max", kNumber, "No more elections than this were won so far"},
+      {events_min, "events_min", kEvents,
+       "These events happened at least this often so far, at all nodes together"},
+      {events_max, "events_max", kEvents,
+       "These events happened at most this often so far, at all nodes together"},
+      {events_min_at, "events_min_at", kEventsOfNode,
+       "These events happened at least this often at each of these nodes"},
+      {events_max_at, "events_max_at", kEventsOfNode,
+       "These events happened at most this often at each of these nodes"},
+  });
+  return kRows;
+}
+
+void read_expected(const Value& value, const ValueShape& shape, Claim& claim) {
+  if (shape.kind == Kind::integer) claim.number = static_cast<u64>(value.integer);
+  if (shape.kind == Kind::boolean) claim.number = u64{value.boolean};
+  if (shape.kind == Kind::text || shape.kind == Kind::word) claim.text = value.text;
+  if (shape.kind == Kind::voter) claim.other = node_ref(value);
+  if (shape.kind == Kind::scalar) claim.value = scalar(value);
+  if (shape.kind == Kind::any) claim.expected = value;
+  if (shape.element == nullptr) return;
+  for (const Value* item : items_of(&value)) {
+    const Kind kind = shape.element->kind;
+    if (kind == Kind::word) claim.words.push_back(item->text);
+    if (kind == Kind::node) claim.nodes.push_back(node_ref(*item));
+    if (kind == Kind::integer) claim.terms.push_back(static_cast<u64>(item->integer));
+  }
+}
+
+/// Adds one claim for each leaf of `value`. The keys on the way there set its node and its word.
+void add_claims(const Value& value, const ValueShape& shape, Claim claim,
+                std::vector<Claim>& claims) {
+  claim.line = value.line;
+  if (value.kind != ValueKind::object || shape.kind == Kind::scalar || shape.kind == Kind::any) {
+    read_expected(value, shape.kind == Kind::of_all ? *shape.element : shape, claim);
+    claims.push_back(std::move(claim));
+    return;
+  }
+  for (std::size_t at = 0; at < value.items.size(); ++at) {
+    const std::string& key = value.keys[at];
+    Claim member = claim;
+    member.path += "." + key;
+    if (shape.kind == Kind::by_node || shape.kind == Kind::of_all) {
+      member.node = node_ref(key);
+    } else {
+      member.word = key;
+    }
+    const ValueShape& inner = shape.kind == Kind::form ? kNumber : *shape.element;
+    add_claims(value.items[at], inner, std::move(member), claims);
+  }
+}
+
+}  // namespace
+
+std::string_view name_of(Subject subject) {
+  const auto row = std::ranges::find(subject_rows(), subject, &SubjectRow::subject);
+  SNOWFLK_ASSERT(row != subject_rows().end());
+  return row->name;
+}
+
+const Form& expectation_form() {
+  static const Form kForm = [] {
+    Form form{.name = "an expectation", .keys = {}};
+    for (const SubjectRow& row : subject_rows()) {
+      form.keys.push_back(Key{.name = row.name, .shape = row.shape, .means = row.description});
+    }
+    return form;
+  }();
+  return kForm;
+}
+
+std::vector<Claim> claims_of(const Value& expectation, const std::string& path) {
+  std::vector<Claim> claims;
+  for (std::size_t at = 0; at < expectation.items.size(); ++at) {
+    const auto row = std::ranges::find(subject_rows(), expectation.keys[at], &SubjectRow::name);
+    SNOWFLK_ASSERT(row != subject_rows().end());
+    Claim claim;
+    claim.subject = row->subject;
+    claim.path = path + "." + expectation.keys[at];
+    add_claims(expectation.items[at], row->shape, std::move(claim), claims);
+  }
+  return claims;
+}
+
+}  // namespace snowflk::sim::scenario

@@ -1,0 +1,75 @@
+// The syntax of expectations, and the claims that they parse into. run/claims.cpp evaluates them.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/scenario/syntax/values.hpp"
+
+namespace snowflk::sim::scenario {
+
+struct Form;
+
+/// What a claim is about. The comments say which members of Claim hold what is expected.
+enum class Subject : u8 {
+  role,                  // the role of `node` is one of `words`
+  role_not,              // the role of `node` is none of `words`
+  term,                  // the current term of `node` is `number`
+  term_min,              // the current term of `node` is `number` or more
+  vote,                  // `node` voted for `other` in its current term; number 0: for nobody
+  follows,               // `node` takes `other` for its leader; number 0: nobody
+  members,               // the configuration of `node` is `text`, or `text` is "removed"
+  voters,                // the voters of `node`, the new ones during a change, are `nodes`
+  joint,                 // `number` 1: the configuration of `node` is joint; 0: it is not
+  leases,                // `number` nodes have a lease now
+  log,                   // the entries of `node` have these `terms`
+  first_index,           // the log of `node` begins at `number`
+  last_index,            // the last index of `node` is `number`
+  commit,                // the commit index of `node` is `number`
+  commit_min,            // the commit index of `node` is `number` or more
+  commit_max,            // the commit index of `node` is `number` or less
+  applied,               // the applied index of `node` is `number`
+  value,                 // key `word` has `value` on every node that is up
+  value_at,              // key `word` has `value` on `node`
+  state,                 // the field `word` is `expected` on every member that is up
+  state_at,              // the field `word` is `expected` on `node`
+  reply,                 // the reply to the proposal `word` is `expected`
+  outcome,               // the outcome of the proposal `word` is `text`
+  leader,                // `other` leads the latest term; number 0 and no name: nobody leads
+  leaders,               // `number` nodes lead now
+  logs_equal,            // `number` 1: all nodes that are up have equal logs; 0: they have not
+  term_max,              // `node` is in no later term than `number`; no node is if none is named
+  leaders_per_term_max,  // no term had more leaders than `number`
+  elections_max,         // all nodes together started at most `number` elections so far
+  leaderships_max,       // nodes became leader at most `number` times so far
+  events_min,            // the event `word` happened at least `number` times so far
+  events_max,            // the event `word` happened at most `number` times so far
+  events_min_at,         // as events_min, at `node`
+  events_max_at,         // as events_max, at `node`; the last subject
+};
+std::string_view name_of(Subject subject);
+
+/// One thing that is expected.
+struct Claim {
+  Subject subject = Subject::role;
+  NodeRef node;
+  NodeRef other;
+  std::vector<NodeRef> nodes;
+  std::string word;
+  std::string text;
+  Scalar value;
+  Value expected;
+  u64 number = 0;
+  std::vector<u64> terms;
+  std::vector<std::string> words;
+  std::string path;  // where it is in the file
+  u32 line = 0;
+};
+
+const Form& expectation_form();
+
+/// The claims of the expectation at `path`. REQUIRES: it matches expectation_form().
+std::vector<Claim> claims_of(const Value& expectation, const std::string& path);
+
+}  // namespace snowflk::sim::scenario

@@ -1,0 +1,52 @@
+// Conversions between validated JSON values, C++ values and JSON text.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/scenario/syntax/json.hpp"
+
+namespace snowflk::sim::scenario {
+
+/// A node by number, or by the name that an earlier step gave it.
+struct NodeRef {
+  u32 number = 0;    // 0: by name
+  std::string name;  // "*": any node (links only)
+  friend bool operator==(const NodeRef&, const NodeRef&) = default;
+};
+std::string print(const NodeRef& node);
+
+/// One direction between two nodes.
+struct LinkRef {
+  NodeRef from;
+  NodeRef to;
+  friend bool operator==(const LinkRef&, const LinkRef&) = default;
+};
+
+/// A value in the store, or a reply; std::nullopt is nil.
+using Scalar = std::optional<std::string>;
+
+NodeRef node_ref(std::string_view text);
+NodeRef node_ref(const Value& value);
+
+/// The value of a member of `object`. If there is none: `otherwise`, or an empty text.
+bool flag_of(const Value& object, std::string_view key, bool otherwise);
+std::string text_member(const Value& object, std::string_view key);
+
+/// The items of a list; or `value` itself, if it is no list. Null has none.
+std::vector<const Value*> items_of(const Value* value);
+
+/// A text, an integer as decimal digits, or nothing for null.
+Scalar scalar(const Value& value);
+
+/// Views of the bytes of each word.
+std::vector<Bytes> byte_views(const std::vector<std::string>& words);
+
+/// Serialize to JSON text.
+std::string json_text(std::string_view text);
+std::string json_texts(const std::vector<std::string>& texts);
+std::string json_of(const Value& value);
+
+}  // namespace snowflk::sim::scenario

@@ -1,0 +1,149 @@
+#include "sim/scenario/verbs/step_keys.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include "core/base/assert.hpp"
+#include "sim/scenario/syntax/shapes.hpp"
+#include "sim/scenario/syntax/values.hpp"
+
+namespace snowflk::sim::scenario {
+
+std::span<const StepKey> keys_of_every_step() {
+  static const std::array kKeys{
+      StepKey{"after", kDuration, field<&Step::after>, "This much time passes before the step"},
+      StepKey{"note", kText, field<&Step::note>, "A sentence for the story"},
+  };
+  return kKeys;
+}
+
+namespace {
+
+constexpr std::array kBesideVerbs{
+    StepKey{"as", kText, field<&ConditionArgs::leader_name, &RequestArgs::name>,
+            "A name for the leader that was found, or for the proposal; later steps use it"},
+    StepKey{"within", kDuration, field<&ConditionArgs::timeout>,
+            "How long \"until\" may take; 10 s if left out"},
+    StepKey{"to", kNode, field<&Step::nodes>,
+            "The node that gets the command; the leader if left out"},
+    StepKey{"ask", kNode, field<&RequestArgs::transfer_via>,
+            "The node that is asked for the transfer; the leader if left out"},
+    StepKey{"client", kTerm, field<&RequestArgs::client>,
+            "Commands with the same number share a connection, as long as it lasts and they go to "
+            "the same node"},
+    StepKey{"up_to", kTerm, field<&CompactArgs::up_to>,
+            "The last entry that leaves the log; the last applied one if left out. This needs "
+            "node.compacts_on_request"},
+    StepKey{"link", kLinks, field<&Step::links>,
+            "Only messages on these links; on any if left out"},
+    StepKey{"newest", kBoolean, field<&MessageArgs::newest>,
+            "Take the newest message, not the oldest"},
+    StepKey{"all", kBoolean, field<&MessageArgs::all, &FinishArgs::all>,
+            "Take all messages or disk operations that wait, not only the oldest"},
+    StepKey{"number", kTerm, field<&MessageArgs::number, &FinishReadArgs::number>,
+            "Which message or read, counted from the oldest: 1 is the oldest, 2 the next"},
+    StepKey{"sent_in", kTerm, field<&MessageArgs::sent_in>,
+            "Only messages that this event has sent"},
+    StepKey{"term", kNumber, field<&MessageArgs::term>, "Only messages of this term"},
+    StepKey{
+        "last_entry", kNumber, field<&MessageArgs::last_entry>,
+        "Only messages that speak of a log up to this index: its last entry, in a request for a "
+        "vote; the last one sent or before them, in append_entries; the last one that is equal, "
+        "in its reply"},
+    StepKey{"entries", kBoolean, field<&MessageArgs::entries>,
+            "true: only append_entries with entries; false: only those without, which are "
+            "heartbeats"},
+    StepKey{"granted", kBoolean, field<&MessageArgs::granted>,
+            "true: only replies that say yes, to a request for a vote or to append_entries; false: "
+            "only those that say no"},
+    StepKey{"flip", kNumber, field<&MessageArgs::flipped_bit>,
+            "This bit of the message is flipped on the way. Bits are counted from 0, and past "
+            "the last bit counting starts again at the first"},
+    StepKey{
+        "impossible", word_shape(kImpossibleWords), field<&MessageArgs::impossible>,
+        "A message arrives in its place that no correct node sends, so the node must refuse it"},
+    StepKey{"order", word_shape(kOrderWords), field<&HealArgs::order>,
+            "The order in which messages arrive that a jam held: as they were sent (kept), "
+            "the last first (reversed), or at random (drawn)"},
+    StepKey{"unsynced", word_shape(kUnsyncedWords), field<&CrashArgs::unsynced>,
+            "What a power cut leaves of unsynced data: all (kept), nothing (lost), or each "
+            "sector at random (drawn)"},
+    StepKey{"keep", kDigits, field<&CrashArgs::keep>,
+            "What a power cut leaves of unsynced data, one digit each: first for each created, "
+            "renamed or removed file, then for each sector and each length of a file. 1: it is "
+            "there, 0: it is lost"},
+    StepKey{"under_way", word_shape(kUnderWayWords), field<&CrashArgs::in_flight_lane>,
+            "While disk operations are finished by hand: the crash may leave a part of the "
+            "operation that waits in this lane; in both lanes if left out"},
+    StepKey{"how", word_shape(kLastingWords), field<&LeaveOutArgs::fault>,
+            "The fault in which these nodes stay"},
+    StepKey{"version", kVersion, field<&CrashArgs::version>,
+            "How many releases the nodes are ahead of node.release; negative: behind"},
+    StepKey{"pre_vote", kBoolean, field<&CampaignArgs::pre_vote>,
+            "false: the node asks for votes in the next term at once, and for no pre-votes before"},
+    StepKey{"bootstrap", kBoolean, field<&RestartArgs::bootstrap>,
+            "The nodes are started with --bootstrap, so an empty directory is no error"},
+    StepKey{"wrong_members", kBoolean, field<&RestartArgs::wrong_members>,
+            "The nodes are started with another list of members than the cluster has, so each "
+            "that has a directory refuses to start"},
+    StepKey{"ppm", ValueShape{.kind = Kind::integer, .low = -50'000, .high = 50'000},
+            field<&ClockArgs::drift_ppm>,
+            "How many millionths the clock runs fast; negative: slow"},
+    StepKey{"ms",
+            ValueShape{.kind = Kind::integer, .low = -1'000'000'000'000, .high = 1'000'000'000'000},
+            field<&ClockArgs::jump_ms>,
+            "How many milliseconds the clock jumps forward; negative: back"},
+    StepKey{"ns", ValueShape{.kind = Kind::integer, .low = -1'000'000, .high = 1'000'000},
+            field<&ClockArgs::jump_ns>,
+            "Nanoseconds that are added to \"ms\"; recorded jumps need them"},
+    StepKey{"by", kDuration, field<&ClockArgs::advance>, "How much time passes on the node"},
+    StepKey{"operation", word_shape(kFailingWords),
+            field<&FinishArgs::operation, &FailArgs::operation>, "The kind of disk operation"},
+    StepKey{"lane", word_shape(kLaneWords), field<&FinishArgs::lane>,
+            "The lane of the disk. If left out: the log lane, or the other if nothing waits there"},
+    StepKey{"error", word_shape(kErrorWords), field<&FinishArgs::error>,
+            "The operation fails with this error: no space, or an I/O error. What it wrote may "
+            "be there all the same"},
+    StepKey{"entry", kTerm, field<&DamageArgs::entry>, "The index of an entry in the node's log"},
+    StepKey{"file", kFile, field<&FinishReadArgs::file, &FailArgs::file, &DamageArgs::file>,
+            "A file of the node: \"meta.0\", \"MANIFEST.2\", \"seg-0000000000000001.log\""},
+    StepKey{"byte", kNumber, field<&FinishReadArgs::offset, &FailArgs::offset, &DamageArgs::offset>,
+            "A byte of the file, or of the entry's payload; 0, the first, if left out"},
+    StepKey{"bytes", ValueShape{.kind = Kind::integer, .low = 1, .high = INT64_MAX},
+            field<&FailArgs::length, &DamageArgs::length>,
+            "The length of a damaged range, which otherwise extends to the end of the file. A read "
+            "does not fail, but returns only this many bytes"},
+    StepKey{"other", kTerm, field<&DamageArgs::other_entry>,
+            "The entry whose page is the other page"},
+    StepKey{"other_file", kFile, field<&DamageArgs::other_file>,
+            "The file that has the other page"},
+    StepKey{"other_byte", kNumber, field<&DamageArgs::other_offset>,
+            "A byte of the other page in \"other_file\"; 0 if left out"},
+    StepKey{"optional", kBoolean, field<&Step::optional>,
+            "If the step finds nothing to act on, it is skipped, and is no mistake"},
+    StepKey{"once", kBoolean, field<&DamageArgs::once>,
+            "Only the next read of the page returns old data; every read does if left out"},
+};
+
+}  // namespace
+
+std::span<const StepKey> keys_beside_verbs() {
+  static const std::vector<StepKey> kKeys = [] {
+    std::vector<StepKey> keys{kBesideVerbs.begin(), kBesideVerbs.end()};
+    // Not a constant: moment_words() makes its words.
+    keys.push_back(StepKey{
+        "at", ValueShape{.kind = Kind::word, .words = moment_words()}, field<&CrashArgs::trigger>,
+        "The crash does not come now, but right before or after the next effect of this kind"});
+    return keys;
+  }();
+  return kKeys;
+}
+
+const StepKey& key_beside_verb(std::string_view name) {
+  const auto keys = keys_beside_verbs();
+  const auto found = std::ranges::find(keys, name, &StepKey::name);
+  SNOWFLK_ASSERT(found != keys.end());
+  return *found;
+}
+
+}  // namespace snowflk::sim::scenario

@@ -1,0 +1,54 @@
+// The keys that a step may have, and the member that stores each.
+//
+// The parser, the writer and the schema read these tables. A new key is a row in step_keys.cpp and
+// a member in step_args.hpp. The keys that are verbs are in their own rows: see verbs.hpp.
+#pragma once
+
+#include <span>
+#include <string>
+#include <string_view>
+#include <variant>
+
+#include "sim/scenario/step.hpp"
+#include "sim/scenario/syntax/form.hpp"
+
+namespace snowflk::sim::scenario {
+
+/// Points to a member of a step or of its arguments.
+using StepMember = std::variant<std::string*, u64*, i64*, bool*, Duration*, std::optional<u64>*,
+                                std::optional<bool>*, std::vector<std::string>*,
+                                std::vector<NodeRef>*, std::vector<LinkRef>*, std::vector<Claim>*>;
+
+template <class Owner, class Member, class... Others>
+StepMember member_of(Step& step, Member Owner::* member, Others... others) {
+  if constexpr (sizeof...(others) > 0) {
+    if (step.args_if<Owner>() == nullptr) return member_of(step, others...);
+  }
+  if constexpr (std::is_same_v<Owner, Step>) {
+    return &(step.*member);
+  } else {
+    return &(step.args<Owner>().*member);
+  }
+}
+
+/// Locates the value of a key. A key that several families of verbs share lists a member of each.
+template <auto... kMembers>
+StepMember field(Step& step) {
+  return member_of(step, kMembers...);
+}
+
+struct StepKey {
+  std::string_view name;
+  ValueShape shape;
+  StepMember (*member)(Step& step) = nullptr;
+  std::string_view means;  // a sentence without its full stop
+};
+
+/// "after" and "note", which any step may have.
+std::span<const StepKey> keys_of_every_step();
+/// The keys that may stand beside some verbs.
+std::span<const StepKey> keys_beside_verbs();
+/// REQUIRES: keys_beside_verbs() has one of this name.
+const StepKey& key_beside_verb(std::string_view name);
+
+}  // namespace snowflk::sim::scenario
