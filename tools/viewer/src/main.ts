@@ -1,10 +1,10 @@
 // Reads the run that is in this file, and shows it. Without one, a file can be opened.
+import { complain, onFile, showRun, takeText } from './app/start.ts';
+import type { Viewer } from './app/viewer.ts';
 import { historyOf } from './history/data.ts';
 import { showHistory } from './history/view.ts';
 import { startLive } from './live/live.ts';
-import { Unreadable, unpack, type Run } from './run.ts';
-import { complain, onFile, showRun, takeText } from './start.ts';
-import type { Viewer } from './viewer.ts';
+import { Unreadable, unpack, type Run } from './model/run.ts';
 
 /** The run in another page of this kind. */
 async function readPage(file: File): Promise<Run> {

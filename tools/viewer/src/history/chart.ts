@@ -2,7 +2,7 @@
 //
 // Labels are text in cells of their own, so none is cut off or lies over another. The axis has only
 // the events of these rows, evenly spaced: their order is all that matters.
-import { element, shape } from '../dom.ts';
+import { element, shape } from '../base/dom.ts';
 import type { KeyData, Row } from './data.ts';
 import { callOf, gapOf, isCulprit, numberText, valueTextOf } from './words.ts';
 

@@ -1,5 +1,5 @@
 // A history as `sim check --page` wrote it (sim/page/history_page.cpp).
-import type { Run } from '../run.ts';
+import type { Run } from '../model/run.ts';
 
 /** One operation. Events are numbered in the order of the history. */
 export interface Row {

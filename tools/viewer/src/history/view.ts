@@ -1,7 +1,7 @@
 // The page of a history: one key at a time, and a window of its rows around the selected one.
-import { isDark } from '../colours.ts';
-import { button, byId, element } from '../dom.ts';
-import type { Run } from '../run.ts';
+import { isDark } from '../base/colours.ts';
+import { button, byId, element } from '../base/dom.ts';
+import type { Run } from '../model/run.ts';
 import { chartHead, chartRows, legend } from './chart.ts';
 import { historyOf, type HistoryData, type KeyData, type Row, type Verdict } from './data.ts';
 import { choiceOf, detailOf, findingOf, rangeOf, sizeOf, VERDICTS } from './words.ts';

@@ -1,5 +1,5 @@
 // The box for SET and GET through any node.
-import { button, element, setText } from '../dom.ts';
+import { button, element, setText } from '../base/dom.ts';
 import { sentenceOf, useKey, type Member, type Said } from './demo.ts';
 
 /** A value in quotes, so that it cannot be taken for a word of the page. */

@@ -1,5 +1,5 @@
 // The requests that the page makes to `snowflk demo` (tools/cli/demo/live_page.cpp).
-import { readRun, Unreadable, type Run } from '../run.ts';
+import { readRun, Unreadable, type Run } from '../model/run.ts';
 
 /** What a node has answered. */
 export interface Said {

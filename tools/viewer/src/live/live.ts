@@ -1,8 +1,8 @@
 // The page over a real cluster: `snowflk demo` serves it, tells what happens, and takes commands.
-import { button, byId, element, setText } from '../dom.ts';
-import type { Run } from '../run.ts';
+import type { Viewer } from '../app/viewer.ts';
+import { button, byId, element, setText } from '../base/dom.ts';
+import type { Run } from '../model/run.ts';
 import type { Offer } from '../stage/menu.ts';
-import type { Viewer } from '../viewer.ts';
 import { Box, textOfValue } from './box.ts';
 import { fetchRun, fetchState, order, sentenceOf, type Member, type State } from './demo.ts';
 import { Load } from './load.ts';

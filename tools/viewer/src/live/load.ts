@@ -1,5 +1,5 @@
 // The switch for the steady load, and the graph of the writes that were acknowledged.
-import { button, element, setText, shape } from '../dom.ts';
+import { button, element, setText, shape } from '../base/dom.ts';
 import type { State } from './demo.ts';
 
 const TOP = 125; // writes a second; the load has at most 100

@@ -1,6 +1,6 @@
 // What one can do to a node, an entry, a link or a message, as steps of a scenario.
-import type { Cursor } from '../cursor.ts';
-import { bestInformed, entriesAt, leaderAmong, nodesAt, type NodeState } from '../moment.ts';
+import type { Cursor } from '../model/cursor.ts';
+import { bestInformed, entriesAt, leaderAmong, nodesAt, type NodeState } from '../model/moment.ts';
 import type { Subject } from '../stage/cards.ts';
 import { areTwins, type Flight } from '../stage/flights.ts';
 import type { Stage } from '../stage/stage.ts';

@@ -1,5 +1,5 @@
 // The page's end of the worker. It takes one task at a time, and can be stopped.
-import { readRun, type Run } from '../run.ts';
+import { readRun, type Run } from '../model/run.ts';
 import { mistakeIn } from './setups.ts';
 import type { Result, Task } from './worker.ts';
 

@@ -1,6 +1,6 @@
 // Tasks with a goal that the page checks.
-import { leaderAmong, nodesAt } from '../moment.ts';
-import type { Run } from '../run.ts';
+import { leaderAmong, nodesAt } from '../model/moment.ts';
+import type { Run } from '../model/run.ts';
 import { cluster, type Scenario } from './setups.ts';
 
 export interface Challenge {

@@ -1,11 +1,11 @@
 // The panel beside the ring: the challenge, commands, switches, and the choice of a cluster.
-import type { Cursor } from '../cursor.ts';
-import { button, element, setText } from '../dom.ts';
-import { leaderAmong, nodesAt, type NodeState } from '../moment.ts';
-import type { Play } from '../run.ts';
+import { button, element, setText } from '../base/dom.ts';
+import type { Cursor } from '../model/cursor.ts';
+import { answerOf } from '../model/describe.ts';
+import { leaderAmong, nodesAt, type NodeState } from '../model/moment.ts';
+import type { Play } from '../model/run.ts';
 import { command } from './actions.ts';
 import { CHALLENGES } from './challenges.ts';
-import { answerOf } from '../caption.ts';
 import { lastAnswer } from './headline.ts';
 import { CODES, type Step } from './setups.ts';
 

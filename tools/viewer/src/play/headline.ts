@@ -1,8 +1,8 @@
 // The caption of the playground: the last action, election, fault or answer.
-import { answerOf, sentenceOf } from '../caption.ts';
-import type { Cursor } from '../cursor.ts';
-import { nodesAt } from '../moment.ts';
-import { after } from '../run.ts';
+import type { Cursor } from '../model/cursor.ts';
+import { answerOf, sentenceOf } from '../model/describe.ts';
+import { nodesAt } from '../model/moment.ts';
+import { after } from '../model/run.ts';
 
 const LETTERS_MAX = 400;
 export const TAKEN_OVER = 'You take over. Click a node to act, and press Play.';

@@ -1,6 +1,6 @@
 // Starts the playground, with the run of its link, or the scenario in its file, or a new cluster.
-import { inflated } from '../packing.ts';
-import { complain, onFile, takeText } from '../start.ts';
+import { complain, onFile, takeText } from '../app/start.ts';
+import { inflated } from '../base/packing.ts';
 import { Backend } from './backend.ts';
 import { CHALLENGES } from './challenges.ts';
 import { Playground, type Opening } from './playground.ts';

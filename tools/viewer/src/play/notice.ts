@@ -1,5 +1,5 @@
 // A line over the page: an error, or what the simulator works on, with a button that stops it.
-import { button, element, setText } from '../dom.ts';
+import { button, element, setText } from '../base/dom.ts';
 
 const PATIENCE = 400; // milliseconds; shorter work does not show
 const LETTERS_MAX = 500;

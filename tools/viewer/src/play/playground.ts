@@ -1,11 +1,11 @@
 // The playground: a viewer whose run comes from the simulator, and changes with each action.
-import type { Cursor } from '../cursor.ts';
-import { button, byId, element } from '../dom.ts';
-import { nodesAt } from '../moment.ts';
-import { asLink } from '../packing.ts';
-import type { Play, Run } from '../run.ts';
-import { showRun } from '../start.ts';
-import type { Guide, Viewer } from '../viewer.ts';
+import { showRun } from '../app/start.ts';
+import type { Guide, Viewer } from '../app/viewer.ts';
+import { button, byId, element } from '../base/dom.ts';
+import { asLink } from '../base/packing.ts';
+import type { Cursor } from '../model/cursor.ts';
+import { nodesAt } from '../model/moment.ts';
+import type { Play, Run } from '../model/run.ts';
 import { actionsOn, toggleLinks } from './actions.ts';
 import type { Backend } from './backend.ts';
 import { CHALLENGES } from './challenges.ts';

@@ -1,6 +1,6 @@
 // The fields of a node, a message, an entry or a link, as a click shows them.
-import type { Cursor } from '../cursor.ts';
-import { secondsOf } from '../dom.ts';
+import { secondsOf } from '../base/dom.ts';
+import type { Cursor } from '../model/cursor.ts';
 import {
   entriesAt,
   filesAt,
@@ -10,8 +10,8 @@ import {
   nodesAt,
   progressAt,
   type NodeState,
-} from '../moment.ts';
-import type { Run } from '../run.ts';
+} from '../model/moment.ts';
+import type { Run } from '../model/run.ts';
 import { keyText } from './files.ts';
 import type { Flight } from './flights.ts';
 import type { Card } from './menu.ts';

@@ -1,8 +1,8 @@
 // Which entries of the logs show, and how wide their cells are.
-import { contextOf } from '../dom.ts';
-import type { NodeState } from '../moment.ts';
-import type { Marks } from '../notes.ts';
-import type { Run } from '../run.ts';
+import { contextOf } from '../base/dom.ts';
+import type { NodeState } from '../model/moment.ts';
+import type { Marks } from '../model/notes.ts';
+import type { Run } from '../model/run.ts';
 
 export interface Span {
   first: number;

@@ -1,6 +1,6 @@
 // The keys and files of a node, and its work on them, as a few short labels.
-import { element } from '../dom.ts';
-import type { FileState, KeyState, NodeState } from '../moment.ts';
+import { element } from '../base/dom.ts';
+import type { FileState, KeyState, NodeState } from '../model/moment.ts';
 
 /** The beginning of a file's name, and what the stage calls such files. */
 const KINDS: Record<string, string> = { merged: 'merged', seg: 'segment', hint: 'hint' };

@@ -1,7 +1,7 @@
 // The messages that are under way at a place of a run.
-import type { Cursor } from '../cursor.ts';
-import { nodesAt } from '../moment.ts';
-import { after, ROUTINE, type Play, type Run } from '../run.ts';
+import type { Cursor } from '../model/cursor.ts';
+import { nodesAt } from '../model/moment.ts';
+import { after, ROUTINE, type Play, type Run } from '../model/run.ts';
 import { messageIn, type Looks } from './looks.ts';
 
 export interface Flight extends Looks {

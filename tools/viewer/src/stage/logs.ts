@@ -1,6 +1,6 @@
 // The logs of all nodes, entry under entry, and the files of each.
-import { colourOfTerm } from '../colours.ts';
-import { element, setText } from '../dom.ts';
+import { colourOfTerm } from '../base/colours.ts';
+import { element, setText } from '../base/dom.ts';
 import {
   entriesAt,
   filesAt,
@@ -12,9 +12,9 @@ import {
   type Entry,
   type Moment,
   type NodeState,
-} from '../moment.ts';
-import type { Marks } from '../notes.ts';
-import type { Run } from '../run.ts';
+} from '../model/moment.ts';
+import type { Marks } from '../model/notes.ts';
+import type { Run } from '../model/run.ts';
 import { Cells, type Span } from './cells.ts';
 import { fileChips } from './files.ts';
 

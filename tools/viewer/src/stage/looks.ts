@@ -1,5 +1,5 @@
 // What the stage calls a message, and which colour it gives it.
-import { GRANTED, OPAQUE, REFUSED, type Run } from '../run.ts';
+import { GRANTED, OPAQUE, REFUSED, type Run } from '../model/run.ts';
 
 export interface Looks {
   label: string;

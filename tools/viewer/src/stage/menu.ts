@@ -1,6 +1,6 @@
 // A popover with the fields of what was clicked, and the actions on it. Each button keeps its place
 // and its focus while the subject changes: one that does not apply is only marked as disabled.
-import { button, byId, element, setText } from '../dom.ts';
+import { button, byId, element, setText } from '../base/dom.ts';
 
 export interface Offer {
   label: string;

@@ -1,5 +1,5 @@
 // What a mouse or a finger does on the stage: it chooses something, or draws across links.
-import { byId } from '../dom.ts';
+import { byId } from '../base/dom.ts';
 import type { Subject } from './cards.ts';
 import type { Point } from './geometry.ts';
 import type { Wires } from './wires.ts';

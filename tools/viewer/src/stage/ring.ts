@@ -1,9 +1,9 @@
 // The nodes in a ring: each with its role, term, vote and election timer.
-import { colourOfTerm } from '../colours.ts';
-import { element, setText } from '../dom.ts';
-import { bestInformed, hasJustJoined, type NodeState } from '../moment.ts';
-import type { Marks } from '../notes.ts';
-import type { Run } from '../run.ts';
+import { colourOfTerm } from '../base/colours.ts';
+import { element, setText } from '../base/dom.ts';
+import { bestInformed, hasJustJoined, type NodeState } from '../model/moment.ts';
+import type { Marks } from '../model/notes.ts';
+import type { Run } from '../model/run.ts';
 import { leaseOf } from './cards.ts';
 import type { Flight } from './flights.ts';
 import { layOut, type Box, type Layout } from './geometry.ts';

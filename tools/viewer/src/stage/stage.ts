@@ -1,9 +1,9 @@
 // The stage: a picture of the cluster at the cursor, for a room.
-import type { Cursor } from '../cursor.ts';
-import { byId, element } from '../dom.ts';
-import { nodesAt, timerAt } from '../moment.ts';
-import { marksOf } from '../notes.ts';
-import type { Run } from '../run.ts';
+import { byId, element } from '../base/dom.ts';
+import type { Cursor } from '../model/cursor.ts';
+import { nodesAt, timerAt } from '../model/moment.ts';
+import { marksOf } from '../model/notes.ts';
+import type { Run } from '../model/run.ts';
 import { factsOf, wayOf, type Subject } from './cards.ts';
 import { flightsAt, type Flight } from './flights.ts';
 import { Logs } from './logs.ts';

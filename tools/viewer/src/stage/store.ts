@@ -1,8 +1,8 @@
 // What the page shows of a user's store: the fields of its nodes, and the history of its clients.
-import { answerOf } from '../caption.ts';
-import { element } from '../dom.ts';
-import { keysAt, type NodeState } from '../moment.ts';
-import type { Run } from '../run.ts';
+import { element } from '../base/dom.ts';
+import { answerOf } from '../model/describe.ts';
+import { keysAt, type NodeState } from '../model/moment.ts';
+import type { Run } from '../model/run.ts';
 
 const CALLS_SHOWN = 8;
 
@@ -26,12 +26,6 @@ export function fieldRows(run: Run, states: NodeState[], event: number): HTMLEle
     const name = element('b', {}, run.nameOf(state.node));
     return element('div', { class: 'fields-row', 'data-node': `${state.node}` }, name, ...chips);
   });
-}
-
-/** The event at which the last of the operations that no order explains has ended; 0: none. */
-export function endOfNamed(run: Run): number {
-  const named = run.column('call_named');
-  return Math.max(0, ...run.column('call_returned').filter((_, call) => named[call]));
 }
 
 /** The newest operations up to `event`, and those that no order explains. Bars show their order. */

@@ -1,6 +1,6 @@
 // Draws what lies between the nodes: links, cuts, and messages with their labels.
-import { contextOf, shape } from '../dom.ts';
-import type { NodeState } from '../moment.ts';
+import { contextOf, shape } from '../base/dom.ts';
+import type { NodeState } from '../model/moment.ts';
 import type { Subject } from './cards.ts';
 import type { Flight } from './flights.ts';
 import {

@@ -1,6 +1,6 @@
 // Where events lie from left to right: by time, or one after another. Little happens for most of a
 // run's time, and much in a few microseconds; one after another, all of it can be read.
-import type { Run } from './run.ts';
+import type { Run } from '../model/run.ts';
 
 export interface Axis {
   name: 'time' | 'order';

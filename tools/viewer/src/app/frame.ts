@@ -1,9 +1,9 @@
 // The elements of the page: its head, the caption, both views, the transport bar and the help.
-import { button, element } from './dom.ts';
+import { button, element } from '../base/dom.ts';
+import { lanesFrame } from '../lanes/lanes_view.ts';
+import type { Run } from '../model/run.ts';
+import { stageFrame } from '../stage/stage.ts';
 import { KEYS, keyNamed } from './keys.ts';
-import { lanesFrame } from './lanes_view.ts';
-import type { Run } from './run.ts';
-import { stageFrame } from './stage/stage.ts';
 
 /** Makes the button of a key. `attributes` are added to it. */
 type Buttons = (key: string, attributes?: Record<string, string>) => HTMLElement;

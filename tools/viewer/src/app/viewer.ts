@@ -1,16 +1,15 @@
 // What one does with a run: move the cursor, play, change the view, search, compare.
+import { isDark } from '../base/colours.ts';
+import { byId } from '../base/dom.ts';
+import { LanesView } from '../lanes/lanes_view.ts';
+import { Cursor } from '../model/cursor.ts';
+import { effectsOf } from '../model/moment.ts';
+import { Player } from '../model/player.ts';
+import { after, type Run } from '../model/run.ts';
+import { search } from '../model/search.ts';
+import { LiveFlights } from '../stage/flights.ts';
+import { Stage } from '../stage/stage.ts';
 import { fitCaption, showCaption } from './caption.ts';
-import { isDark } from './colours.ts';
-import { Cursor } from './cursor.ts';
-import { byId } from './dom.ts';
-import { keyOf } from './keys.ts';
-import { LanesView } from './lanes_view.ts';
-import { effectsOf } from './moment.ts';
-import { Player } from './player.ts';
-import { after, type Run } from './run.ts';
-import { search } from './search.ts';
-import { LiveFlights } from './stage/flights.ts';
-import { Stage } from './stage/stage.ts';
 import { Transport, type LiveState } from './transport.ts';
 
 export type View = 'stage' | 'lanes';
@@ -63,6 +62,7 @@ export class Viewer {
   /** `change`: shows the second run of the page. */
   constructor(
     run: Run,
+    private readonly onKey: (viewer: Viewer, event: KeyboardEvent) => void,
     private readonly change?: () => void,
   ) {
     this.cursor = new Cursor(run, false);
@@ -381,7 +381,7 @@ export class Viewer {
     const sizes = new ResizeObserver(() => this.resize());
     for (const id of ['ring', 'drawing']) sizes.observe(byId(id));
     signal.addEventListener('abort', () => sizes.disconnect());
-    addEventListener('keydown', (event) => this.onKey(event), { signal });
+    addEventListener('keydown', (event) => this.onKey(this, event), { signal });
     addEventListener('hashchange', () => this.guide ?? this.readLink(), { signal });
     const dark = matchMedia('(prefers-color-scheme: dark)');
     dark.addEventListener('change', () => this.resize(), { signal });
@@ -390,19 +390,5 @@ export class Viewer {
     const { scrub } = this.transport;
     const scrubbed = () => this.select(this.cursor.steps[scrub.valueAsNumber]);
     scrub.addEventListener('input', scrubbed, { signal });
-  }
-
-  private onKey(event: KeyboardEvent): void {
-    const target = event.target instanceof HTMLElement ? event.target : document.body;
-    if (event.ctrlKey || event.metaKey) return;
-    if (byId<HTMLDialogElement>('help').open && event.key !== '?') return;
-    const searching = target.id === 'query';
-    if (searching && event.key === 'Enter') this.toNext(this.hits, 1);
-    const typing = target.matches('input:not(#scrub), select, textarea');
-    if (typing && !(searching && event.key === 'Escape')) return;
-    const key = keyOf(event);
-    if (!key || (event.key === ' ' && target.matches('button, summary'))) return;
-    if (event.key !== 'Escape') event.preventDefault(); // It also closes a popover.
-    key.act(this);
   }
 }

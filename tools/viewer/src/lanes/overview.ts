@@ -1,9 +1,9 @@
 // The whole run in one strip: who leads, how much happens, faults, and the window of the lanes.
+import { colourOfTerm, type Palette } from '../base/colours.ts';
+import { contextOf } from '../base/dom.ts';
+import type { Run } from '../model/run.ts';
 import type { Axis } from './axis.ts';
-import { colourOfTerm, type Palette } from './colours.ts';
-import { contextOf } from './dom.ts';
 import type { Range } from './lanes.ts';
-import type { Run } from './run.ts';
 
 export class Overview {
   private readonly context: CanvasRenderingContext2D;

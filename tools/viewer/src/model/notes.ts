@@ -1,6 +1,5 @@
 // The captions of a run: its story, its notes, and the rule that it broke.
 import { after, type Run } from './run.ts';
-import { endOfNamed } from './stage/store.ts';
 
 export interface Caption {
   kind: 'story' | 'note' | 'broken';
@@ -20,6 +19,12 @@ export interface Caption {
 function withShortNames(sentence: string): string {
   const names = /"(?:[^"\\]|\\.)*"|\b[Nn]odes? (\d+(?:(?:, | and )\d+)*)\b/g;
   return sentence.replace(names, (all, ids?: string) => ids?.replace(/\d+/g, 'n$&') ?? all);
+}
+
+/** The event at which the last non-linearizable operation returned; 0: none. */
+function endOfNamed(run: Run): number {
+  const named = run.column('call_named');
+  return Math.max(0, ...run.column('call_returned').filter((_, call) => named[call]));
 }
 
 /** A check of the history fails at the end, and names the operation with its times. */

@@ -2,10 +2,10 @@
 //
 // A frame must take a few milliseconds however long the run is. So of many events in the window
 // only a sample is drawn; faults, elections and the selected event always are.
+import { colourOfTerm, type Palette } from '../base/colours.ts';
+import { contextOf } from '../base/dom.ts';
+import { after, type Run } from '../model/run.ts';
 import type { Axis } from './axis.ts';
-import { colourOfTerm, type Palette } from './colours.ts';
-import { contextOf } from './dom.ts';
-import { after, type Run } from './run.ts';
 
 export interface Range {
   from: number; // places on the axis

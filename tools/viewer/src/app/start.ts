@@ -1,8 +1,8 @@
 // What the page of a run and the playground both do at their start.
-import { byId, element } from './dom.ts';
+import { byId, element } from '../base/dom.ts';
+import { Unreadable, type Run } from '../model/run.ts';
 import { frame } from './frame.ts';
-import { keyNamed } from './keys.ts';
-import { Unreadable, type Run } from './run.ts';
+import { handleKey, keyNamed } from './keys.ts';
 import { Viewer } from './viewer.ts';
 
 export function complain(error: unknown): void {
@@ -26,7 +26,7 @@ export function showRun(run: Run, before: Viewer | undefined, change?: () => voi
     ...frame(run, (name) => keyNamed(name).act(viewer), change !== undefined),
   );
   document.title = run.head.live ? 'snowflk demo' : (run.head.lesson?.title ?? run.title);
-  const viewer: Viewer = new Viewer(run, change);
+  const viewer: Viewer = new Viewer(run, handleKey, change);
   Object.assign(window, { snowflk: viewer }); // for tests
   return viewer;
 }

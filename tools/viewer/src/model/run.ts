@@ -1,6 +1,6 @@
 // A run as the program wrote it (sim/page/columns.hpp): columns of numbers, looked up by event.
 // Events are numbered from 1.
-import { inflated } from './packing.ts';
+import { inflated } from '../base/packing.ts';
 
 export interface Note {
   event: number;

@@ -1,9 +1,9 @@
 // The cluster at the selected event, and the event itself, as text.
-import { colourOfTerm } from './colours.ts';
-import { button, element, secondsOf } from './dom.ts';
-import { causesOf, effectsOf, nodesAt, entriesAt, type NodeState } from './moment.ts';
-import type { Run } from './run.ts';
-import { fieldRows, historyAt } from './stage/store.ts';
+import { colourOfTerm } from '../base/colours.ts';
+import { button, element, secondsOf } from '../base/dom.ts';
+import { causesOf, effectsOf, nodesAt, entriesAt, type NodeState } from '../model/moment.ts';
+import type { Run } from '../model/run.ts';
+import { fieldRows, historyAt } from '../stage/store.ts';
 
 const CELLS = 16; // of each log
 

@@ -1,13 +1,13 @@
 // The second view of a run: the overview, the lanes, the panel and the list.
+import { palette, type Palette } from '../base/colours.ts';
+import { byId, element, secondsOf } from '../base/dom.ts';
+import { causesOf } from '../model/moment.ts';
+import type { Run } from '../model/run.ts';
 import { byOrder, byTime, type Axis } from './axis.ts';
-import { palette, type Palette } from './colours.ts';
-import { byId, element, secondsOf } from './dom.ts';
 import { Lanes, type Range } from './lanes.ts';
 import { List } from './list.ts';
-import { causesOf } from './moment.ts';
 import { Overview } from './overview.ts';
 import { Panel } from './panel.ts';
-import type { Run } from './run.ts';
 
 /** Shorter runs are shown one event after another at first. */
 const READABLE = 20_000;

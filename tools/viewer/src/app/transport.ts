@@ -1,7 +1,7 @@
 // The bar that moves the cursor: play, step, scrub and speed.
-import type { Cursor } from './cursor.ts';
-import { byId, element, setText } from './dom.ts';
-import type { Player } from './player.ts';
+import { byId, element, setText } from '../base/dom.ts';
+import type { Cursor } from '../model/cursor.ts';
+import type { Player } from '../model/player.ts';
 
 export type LiveState = 'Live' | 'Paused' | 'Ended';
 

@@ -1,6 +1,6 @@
 // The keys, and what the help says of them. A new key is a row here.
-import { byId } from './dom.ts';
-import { asLink } from './packing.ts';
+import { byId } from '../base/dom.ts';
+import { asLink } from '../base/packing.ts';
 import type { Viewer } from './viewer.ts';
 
 export interface Key {
@@ -156,11 +156,25 @@ export const KEYS: Key[] = [
   })),
 ];
 
-export function keyOf(event: KeyboardEvent): Key | undefined {
+function keyOf(event: KeyboardEvent): Key | undefined {
   const arrow = event.key.startsWith('Arrow');
   const shift = arrow && event.shiftKey ? 'Shift+' : '';
   const press = `${shift}${event.altKey ? 'Alt+' : ''}${event.key}`;
   return KEYS.find((key) => key.press === press);
+}
+
+export function handleKey(viewer: Viewer, event: KeyboardEvent): void {
+  const target = event.target instanceof HTMLElement ? event.target : document.body;
+  if (event.ctrlKey || event.metaKey) return;
+  if (byId<HTMLDialogElement>('help').open && event.key !== '?') return;
+  const searching = target.id === 'query';
+  if (searching && event.key === 'Enter') viewer.toNext(viewer.hits, 1);
+  const typing = target.matches('input:not(#scrub), select, textarea');
+  if (typing && !(searching && event.key === 'Escape')) return;
+  const key = keyOf(event);
+  if (!key || (event.key === ' ' && target.matches('button, summary'))) return;
+  if (event.key !== 'Escape') event.preventDefault(); // It also closes a popover.
+  key.act(viewer);
 }
 
 export function keyNamed(press: string): Key {

@@ -1,6 +1,6 @@
 // The events around the selected one, a line each.
-import { element } from './dom.ts';
-import { after, FAULT, type Run } from './run.ts';
+import { element } from '../base/dom.ts';
+import { after, FAULT, type Run } from '../model/run.ts';
 
 const LINES = 10;
 
