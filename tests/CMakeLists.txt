@@ -436,6 +436,7 @@ if(NOT SNOWFLK_SANITIZE)
   # The tables of the manual name what the code has, and its links lead somewhere.
   snowflk_test(NAME tools/manual
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tools/manual.sh $<TARGET_FILE:snowflk>)
+  set_tests_properties(tools/manual PROPERTIES ENVIRONMENT TABLES=$<TARGET_FILE:snowflk_tables>)
   # An installation has man pages, completions that work in each shell, and a service.
   snowflk_test(NAME tools/installed
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tools/installed.sh ${PROJECT_BINARY_DIR})
@@ -450,7 +451,11 @@ if(NOT SNOWFLK_SANITIZE)
   snowflk_test(NAME tools/ci COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tools/ci.sh ${PROJECT_BINARY_DIR})
   # A mutant proves nothing if it no longer applies.
   snowflk_test(NAME mutants/check COMMAND ${PROJECT_SOURCE_DIR}/tools/mutants --check)
-  set_tests_properties(mutants/check PROPERTIES ENVIRONMENT PLANT=$<TARGET_FILE:snowflk_plant>)
+  foreach(name scripts/mutants_test scripts/reference_test)
+    snowflk_test(NAME ${name} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}.py)
+  endforeach()
+  set_tests_properties(mutants/check scripts/mutants_test
+    PROPERTIES ENVIRONMENT PLANT=$<TARGET_FILE:snowflk_plant>)
   file(GLOB yardstick CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/yardstick/*.mutant)
   snowflk_test(NAME mutants/yardstick
     COMMAND $<TARGET_FILE:snowflk_plant> where ${PROJECT_SOURCE_DIR} ${yardstick})

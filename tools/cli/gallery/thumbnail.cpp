@@ -21,7 +21,7 @@ struct Point {
   long y = 0;
 };
 
-/// The colour that the page of a run gives a term (tools/viewer/src/colours.ts).
+/// The colour that the page of a run gives a term (tools/viewer/src/base/colours.ts).
 std::string fill_of_term(u64 term) {
   return term == 0 ? "#b4b9c1" : fmt::format("hsl({},62%,66%)", term * 275 / 2 % 360);
 }

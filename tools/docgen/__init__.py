@@ -1,0 +1,1 @@
+"""The implementation of tools/reference. All paths are relative to the repository root."""
