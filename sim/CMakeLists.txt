@@ -23,7 +23,7 @@ endif()
 
 # snowflk_sim_run has what `sim run` needs. That is all but the searches, and what reads past runs.
 snowflk_take(other_sources sim_sources hunt play search timeline
-  chain/compare.cpp chain/read_line.cpp check/property_table.cpp history/edn.cpp
+  chain/compare.cpp chain/read_line.cpp history/edn.cpp
   history/first_values.cpp history/history_edn.cpp history/history_events.cpp
   history/history_json.cpp history/history_lines.cpp page/history_labels.cpp page/history_page.cpp
   scenario/file/key_tables.cpp scenario/file/schema.cpp swarm/chosen_world.cpp)
@@ -37,8 +37,10 @@ endforeach()
 add_library(snowflk::sim ALIAS snowflk_sim)
 
 # world.cpp is compiled alone, because tests link their own versions of it (snowflk_planted).
-set(cold chain page story swarm trace_file scenario/file scenario/syntax scenario/verbs)
-snowflk_join(snowflk_sim_run checks check history scenario EXCEPT ${cold})
+set(cold chain page story swarm trace_file scenario/file scenario/syntax scenario/verbs
+  systems/full/verbs)
+snowflk_join(snowflk_sim_run checks check history scenario systems/raft systems/core_raft
+  systems/full/check systems/full/converge systems/full/probes EXCEPT ${cold})
 snowflk_join(snowflk_sim_run world EXCEPT ${cold} world/world.cpp)
 snowflk_join(snowflk_sim_run texts COLD ${cold})
 snowflk_join(snowflk_sim searches ${cold_with_sanitizers} search history)

@@ -60,8 +60,9 @@ std::expected<DataDirectory, AdminError> DataDirectory::open(const std::string& 
     if (directory.files_.size() >= open_max && bitcask::is_numbered(file->kind)) fd.reset();
     directory.files_.emplace(*file, File{std::move(fd), static_cast<u64>(status.st_size)});
   }
-  if (directory.files_.empty())
+  if (directory.files_.empty()) {
     return problem(AdminError::bad_argument, "it holds no files of a node");
+  }
   return directory;
 }
 

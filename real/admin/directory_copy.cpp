@@ -372,8 +372,9 @@ std::expected<CopySource, AdminError> CopySource::open(const std::string& path,
 std::expected<CopyMade, AdminError> copy_directory(CopySource& source, const std::string& to,
                                                    const std::optional<NewOwner>& owner) {
   const AdminError taken{AdminError::bad_argument, to + ": it is not empty; name a new directory"};
-  if (to.empty())
+  if (to.empty()) {
     return std::unexpected{AdminError{AdminError::bad_argument, "name a new directory"}};
+  }
   if (!contents_of(to).empty()) return std::unexpected{taken};
   const auto directory = Directory::open(to, true);
   if (!directory) return std::unexpected{AdminError{AdminError::io, directory.error().text}};

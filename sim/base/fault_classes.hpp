@@ -1,8 +1,8 @@
 // The classes of random faults: how often they happen, whom they hit, how long they last.
 //
-// To add a class, add an option with its field, an enumerator with its row, and its effect
-// (sim/world/faults/fault_injector.cpp). Scenarios, reports, the ledger and the shrinker read these
-// lists. Only a new generator version may draw the new class (sim/swarm/table.cpp).
+// To add a class, add an option with its field and an enumerator with its row here, and a
+// FaultEffect to sim/faults or to a system. Scenarios, reports, fault coverage and the shrinker
+// read these lists. Only a new generator version may draw the new class (sim/swarm/table.cpp).
 #pragma once
 
 #include <array>
@@ -78,7 +78,8 @@ struct FaultOptions {
   u32 lost_ids_ppm = 0;
   u32 left_out_stalled_ppm = 0;
   Duration mistake_every;
-  // Since version 9. These hit only the nodes that rot may hit (sim/world/faults/tampering.hpp).
+  // Since version 9. These hit only the nodes that rot may hit
+  // (sim/systems/full/faults/tampering.hpp).
   Duration roll_back_every;
   Duration diverge_every;
   // Since version 10.

@@ -4,11 +4,10 @@
 #include <type_traits>
 
 #include "core/node/api/options.hpp"
-#include "sim/base/protocol_options.hpp"
 #include "sim/base/random.hpp"
 #include "sim/base/releases.hpp"
+#include "sim/base/system.hpp"
 #include "sim/base/text/configuration_text.hpp"
-#include "sim/base/user/store_claims.hpp"
 #include "sim/base/versions.hpp"
 
 namespace snowflk::sim {
@@ -197,12 +196,11 @@ std::optional<std::string> invalid(const WorldOptions& options) {
   }
   if (options.clock.wake_delay_max > milliseconds(20)) return "wake_delay_max is more than 20ms";
   if (options.faults.rot_nodes_max > options.nodes) return "rot_nodes_max is more than nodes";
-  if (options.faults.left_out_max * 2 >= options.nodes && options.faults.left_out_max > 0 &&
-      store_of(options) == nullptr) {
+  if (options.faults.left_out_max > options.system->left_out_max(options.nodes)) {
     return "so many nodes would be left out that no majority is left";
   }
   if (options.disk.weak_nodes > options.nodes) return "weak_nodes is more than nodes";
-  if (auto why = options.protocol ? invalid_for_protocol(options) : std::nullopt) return why;
+  if (auto why = options.system->unsupported_option(options)) return why;
   if (auto why = invalid_network(options.network)) return why;
   if (auto why = invalid_disk(options.disk)) return why;
   if (auto why = invalid_faults(options.faults)) return why;

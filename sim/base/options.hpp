@@ -17,7 +17,7 @@
 #include "core/kv/service.hpp"
 #include "core/node/api/options.hpp"
 #include "sim/base/fault_classes.hpp"
-#include "sim/base/user/scope.hpp"
+#include "sim/base/scope.hpp"
 
 namespace snowflk {
 struct AnyProtocol;
@@ -351,12 +351,16 @@ struct StartingLog {
   std::map<u64, std::string> members{};
 };
 
+class System;
+/// Our own node with its storage engine, which is the default system.
+const System& full_system();
+
 struct WorldOptions {
   static constexpr std::string_view kName = "world";
   const machine::Type* type = &kv::key_value_type();  // what the nodes replicate; not a field
-  bool protocol = false;              // The hosts hold protocol nodes (sim/protocol); not a field.
-  const AnyProtocol* raft = nullptr;  // the user's Raft or store; null: core/raft
-  Scope scope;                        // not a field
+  const System* system = &full_system();              // what is tested; not a field
+  const AnyProtocol* user_code = nullptr;  // the user's Raft or store that the system runs
+  Scope scope;                             // not a field
   u64 seed = 1;
   u32 nodes = 3;                           // 1 to 9; their ids are 1 to nodes
   Duration chaos = seconds(10);            // how long faults happen

@@ -15,7 +15,7 @@
 #include "sim/base/fault_words.hpp"
 #include "sim/base/history.hpp"
 #include "sim/base/impossible.hpp"
-#include "sim/base/time/time.hpp"
+#include "sim/base/virtual_time.hpp"
 
 namespace snowflk::sim {
 
@@ -221,7 +221,7 @@ struct NodeWiped {
   static constexpr auto fields() { return field_list(); }
 };
 
-/// What is done to a node behind its back (sim/world/faults/tampering.hpp).
+/// What is done to a node behind its back (sim/systems/full/faults/tampering.hpp).
 SNOWFLK_ENUM(Tampering, copy, roll_back, diverge);
 struct NodeTampered {
   static constexpr std::string_view kName = "node_tampered";

@@ -58,16 +58,18 @@ struct StepView {
   bool disk_reads = false;            // a read of its disk is under way
   bool writes_pending = false;        // of a user's Raft: a write has not completed
   bool woken_in_vain = false;         // a deadline woke it, and the next has passed too
+  std::optional<u64> task;            // if so: a number that changes with each background task
+  u64 task_steps = 0;                 // and how many steps one may take
   const raft::Log* log = nullptr;     // null until the node runs
   const raft::Raft* raft = nullptr;   // likewise, and for a user's Raft
   const node::Node* state = nullptr;  // of a whole node; null also in tests that need no node
   Judged* judged = nullptr;           // null: nobody counts
 
-  void judges(Property property) const {
+  void note_checked(Property property) const {
     if (judged != nullptr) judged->note(property);
   }
-  std::nullopt_t excuse(Property property, Excuse why) const {
-    return judged != nullptr ? judged->excuse(property, why) : std::nullopt;
+  std::nullopt_t skip(Property property, SkipReason why) const {
+    return judged != nullptr ? judged->skip(property, why) : std::nullopt;
   }
 };
 

@@ -1,156 +1,101 @@
-// All checks of a run as one value. Each check sees each step, and the first violation is kept.
+// All checkers of a run as one value. Each system derives its own set, and the first violation is
+// kept.
 //
 // During the run, observe() looks only at what is new in a step, which is cheap. look() examines
-// whole nodes at fixed points, and finish() also judges the whole history when the run is over.
-// Protocol nodes get no check of storage. A user's Raft gets only those that hold for every Raft.
+// the nodes' whole state at fixed points, and finish() also checks the history when the run is
+// over.
 #pragma once
 
+#include <map>
 #include <memory>
-#include <optional>
-#include <set>
 
+#include "sim/base/cloned.hpp"
 #include "sim/base/options.hpp"
-#include "sim/check/clients/committed_log.hpp"
-#include "sim/check/clients/no_early_expiry.hpp"
-#include "sim/check/node/bounded_steps.hpp"
-#include "sim/check/node/clean_stops.hpp"
-#include "sim/check/node/rare_steps.hpp"
 #include "sim/check/node/spinning_node.hpp"
-#include "sim/check/node/stamp_pace.hpp"
-#include "sim/check/node/stamps_never_fall.hpp"
-#include "sim/check/node/true_removal.hpp"
-#include "sim/check/raft/any_raft_steps.hpp"
-#include "sim/check/raft/contradictions.hpp"
-#include "sim/check/raft/election_patience.hpp"
-#include "sim/check/raft/election_safety.hpp"
-#include "sim/check/raft/figure2_rules.hpp"
-#include "sim/check/raft/fresh_read_ids.hpp"
-#include "sim/check/raft/leader_append_only.hpp"
-#include "sim/check/raft/leader_completeness.hpp"
-#include "sim/check/raft/leases.hpp"
-#include "sim/check/raft/log_matching.hpp"
-#include "sim/check/raft/lost_time.hpp"
-#include "sim/check/raft/member_rules.hpp"
-#include "sim/check/raft/refinement.hpp"
-#include "sim/check/raft/state_machine_safety.hpp"
-#include "sim/check/raft/undisturbed_leader.hpp"
-#include "sim/check/state/state_digest.hpp"
-#include "sim/check/state/true_alarms.hpp"
-#include "sim/check/state/typed_states.hpp"
-#include "sim/check/storage/comes_back.hpp"
-#include "sim/check/storage/kept_for_others.hpp"
-#include "sim/check/storage/log_end_recorded.hpp"
-#include "sim/check/storage/promises_kept.hpp"
-#include "sim/check/storage/snapshot_rules.hpp"
-#include "sim/check/stores/store_rules.hpp"
 
 namespace snowflk::sim {
 
-class PlainRun;
 class World;
 struct StepRecord;
 
-class Checks {
+/// How often nodes have reached each state that they name.
+using StateCounts = std::map<std::string, u64>;
+
+class Checks : public Polymorphic {
  public:
-  explicit Checks(const WorldOptions& options);
+  explicit Checks(const WorldOptions& options) : scope_(options.scope) {}
+  [[nodiscard]] virtual std::unique_ptr<Checks> clone() const = 0;
 
-  /// After each step of a node. Also takes over World::violation(). Returns what the checks saw.
+  /// After each step of a node. Also adopts World::violation(). Returns what the checkers saw.
   StepView observe(const World& world, const StepRecord& record);
-  /// At fixed points: compares each node's keys and values with the reference model, and checks
-  /// that each node that refuses to run has a reason to.
-  void look(const World& world);
-  /// At the end, unless a check has found a violation: judges the clients' history with the log as
-  /// its witness, and also without if it `searches`. Then it calls look().
-  void finish(const World& world, bool searches = true);
+  virtual void look(const World& /*world*/) {}
+  /// `searches`: also search for a linearization if a log already shows one.
+  void finish(const World& world, bool searches = true) {
+    if (!violation_) check_history(world, searches);
+  }
+  /// Probes a copy of each node now. Otherwise that happens only at random steps.
+  virtual void probe_nodes(const World& /*world*/) {}
+  /// Saves time in a copy that is a probe itself.
+  virtual void stop_probing() {}
 
-  /// The first violation that was found.
+  // ---- The fault model. A script or a shrunk schedule may leave it. ----------------------------
+
+  /// After each event, also in a run without checks.
+  virtual void observe_faults(const World& /*world*/, const StepRecord& /*record*/) {}
+  /// A script has moved a clock without an event.
+  virtual void observe_clock_jump(const World& /*world*/) {}
+  /// A note if the run has exceeded a limit that the user's code declares; otherwise empty.
+  [[nodiscard]] virtual std::string exceeded_limit() const { return {}; }
+  /// Whether a correct system could also have ended with `found`.
+  [[nodiscard]] virtual bool exceeds_fault_model(const World& /*world*/,
+                                                 const Finding& /*found*/) const {
+    return false;
+  }
+
+  // ---- Results -------------------------------------------------------------------------------
+
   [[nodiscard]] const std::optional<Violation>& violation() const { return violation_; }
-  [[nodiscard]] const CommittedLog& committed_log() const { return committed_log_; }
-  /// The search without a witness reached its limit: it found no violation, but it gives no verdict
-  /// either.
-  [[nodiscard]] bool search_was_cut() const { return search_was_cut_; }
+  /// Whether the search for a linearization has reached its limit without a verdict.
+  [[nodiscard]] bool search_was_cut() const;
   [[nodiscard]] Judged& judged() { return judged_; }
-  [[nodiscard]] const StateCounts& reached() const { return store_rules_.reached(); }
-  /// Tries several power cuts of each node now, if the world has such trials.
-  void try_power_cuts(const World& world);
-  /// No further power cut is tried. That saves time in a copy that is a trial itself.
-  void end_power_trials() { power_trials_ppm_ = 0; }
-  /// The run must break `property`. The wrong steps of a user's Raft that lead there do not end it.
-  void expect(const std::string& property) { expected_ = property; }
-  /// Whether the violation is waived. Then it is noted.
+  [[nodiscard]] virtual StateCounts reached() const { return {}; }
+  /// The run must break `property`, so the wrong steps that lead there need not end it.
+  virtual void expect(const std::string& /*property*/) {}
+  /// Whether the violation is waived. If so, it is recorded.
   bool waive(const Violation& violation);
   /// The first waived property that did not hold; empty: none.
   [[nodiscard]] const std::string& waived() const { return waived_; }
-  /// The copy of the world in which a trial has found a violation with this sentence.
+
+  /// The copy of the world in which a probe has found a violation with this message.
   struct FailedCopy {
     std::shared_ptr<const World> world;
     std::string sentence;
   };
   [[nodiscard]] FailedCopy& failed_copy() { return failed_copy_; }
 
- private:
-  void observe_host(const World& world, const StepRecord& record, const StepView& view);
-  void try_power_cut(const World& world, NodeId id, u64 draw);
-  void keep(Finding&& finding);
-  [[gnu::cold]] void keep_violation(Violation&& violation);
-  void observe_node(const StepView& view);
-  void observe_user_node(const World& world, const StepView& view);
-  void observe_figure3(const StepView& view);
-  void compare_states(const World& world, const PlainRun& plain);
-  void observe_events(const StepView& view);
-  Finding compare_keydirs(const World& world, const PlainRun& plain);
+ protected:
+  virtual void check_step(const World& world, const StepView& view) = 0;
+  /// Costlier checkers, which run only if no other has found a violation in the step.
+  virtual void check_host(const World& /*world*/, const StepRecord& /*record*/,
+                          const StepView& /*view*/) {}
+  virtual void check_history(const World& world, bool searches) = 0;
 
-  FailedCopy failed_copy_;
-  ElectionSafety election_safety_;
-  LeaderAppendOnly leader_append_only_;
-  LogMatching log_matching_;
-  LeaderCompleteness leader_completeness_;
-  StateMachineSafety state_machine_safety_;
-  StateDigest state_digest_;
-  TypedStates typed_states_;
-  StampsNeverFall stamps_never_fall_;
-  StampPace stamp_pace_;
-  ElectionRestriction election_restriction_;
-  CommitRestriction commit_restriction_;
-  WholeTermsSkipped whole_terms_skipped_;
-  VoteOnce vote_once_;
-  FreshReadIds fresh_read_ids_;
-  AcknowledgedEntries acknowledged_entries_;
-  Contradictions contradictions_;
+  void keep(Finding&& finding) {
+    if (finding) keep_violation(*std::move(finding));
+  }
+  /// For a property on which no other checker builds, so that the run can continue.
+  void keep_unless_waived(Finding&& finding) {
+    if (finding && !waive(*finding)) keep(std::move(finding));
+  }
+
+ private:
+  [[gnu::cold]] void keep_violation(Violation&& violation);
+
   SpinningNode spinning_node_;
-  BoundedSteps bounded_steps_;
-  ElectionPatience election_patience_;
-  StandsAtTimeout stands_at_timeout_;
-  UndisturbedLeader undisturbed_leader_;
-  PreVoteRules pre_vote_rules_;
-  MatchIndexRises match_index_rises_;
-  LeaderHasRoom leader_has_room_;
-  CleanStops clean_stops_;
-  LogEndRecorded log_end_recorded_;
-  SnapshotRules snapshot_rules_;
-  KeptForOthers kept_for_others_;
-  Refinement refinement_;
-  NoEarlyExpiry no_early_expiry_;
-  TrueAlarms true_alarms_;
-  TrueRemoval true_removal_;
-  Leases leases_;
-  ModelAgrees model_agrees_;
-  OrderlyTransfers orderly_transfers_;
-  AnyRaftSteps any_raft_steps_;
-  StoreRules store_rules_;
-  RareSteps rare_steps_;
   Judged judged_;
-  CommittedLog committed_log_;
-  std::set<NodeId> only_voters_;  // Each of these has been the only voter at some time.
   Scope scope_;
   std::string waived_;
-  std::optional<std::string> expected_;
-  u64 starting_entries_ = 0;
-  u32 power_trials_ppm_;
-  bool whole_nodes_;
-  bool user_node_;
-  bool leader_sticks_;
-  bool search_was_cut_ = false;
+  FailedCopy failed_copy_;
   std::optional<Violation> violation_;
 };
 

@@ -12,17 +12,17 @@
 
 namespace snowflk::sim {
 
-/// "held", "broken" or the name of an excuse, in the order of kJudgedNames.
-using Outcomes = std::array<std::string_view, kJudgedNames.size()>;
+/// "held", "broken" or the name of an excuse, in the order of kCountedProperties.
+using Outcomes = std::array<std::string_view, kCountedProperties.size()>;
 
 /// `broken`: the property that has ended the run, or empty.
 Outcomes outcomes_of(const Judged& judged, const WorldOptions& options, std::string_view broken);
 
-struct ExcuseRow {
-  Excuse excuse;
+struct SkipReasonRow {
+  SkipReason excuse;
   std::string_view meaning;
 };
-std::span<const ExcuseRow> excuse_rows();
+std::span<const SkipReasonRow> skip_reason_rows();
 
 class OutcomeCounts {
  public:
@@ -42,7 +42,7 @@ class OutcomeCounts {
   [[nodiscard]] std::string summary() const;
 
  private:
-  std::array<std::map<std::string_view, u64>, kJudgedNames.size()> counts_;
+  std::array<std::map<std::string_view, u64>, kCountedProperties.size()> counts_;
 };
 
 }  // namespace snowflk::sim

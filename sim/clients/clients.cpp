@@ -4,7 +4,6 @@
 
 #include "core/kv/service.hpp"
 #include "core/machine/reply.hpp"
-#include "sim/base/user/store_claims.hpp"
 #include "sim/clients/not_done.hpp"
 
 namespace snowflk::sim {
@@ -42,14 +41,6 @@ bool can_be_sent(const kv::Service& service, const std::vector<std::string>& wor
       .has_value();
 }
 
-Workload::Commands commands_of(const WorldOptions& world) {
-  if (const AnyStore* store = store_of(world)) {
-    return store->has_cas ? Workload::Commands::store_with_cas : Workload::Commands::store;
-  }
-  if (world.raft != nullptr) return Workload::Commands::set;
-  return world.protocol ? Workload::Commands::get_and_set : Workload::Commands::all;
-}
-
 }  // namespace
 
 Clients::Clients(const WorldOptions& world)
@@ -58,7 +49,7 @@ Clients::Clients(const WorldOptions& world)
       nodes_(world.nodes),
       options_(world.workload),
       network_(world.network),
-      workload_(world.workload, service_->type(), commands_of(world), world.node),
+      workload_(world.workload, service_->type(), world.system->commands(world), world.node),
       left_(world.workload.operations) {
   for (u32 i = 0; i < options_.clients; ++i) add_client(seed_, options_.timeout, false);
 }
@@ -355,8 +346,8 @@ std::optional<Returned> Clients::take_reply(u64 slot, Schedule& schedule, EventI
     SNOWFLK_ASSERT(written);
   }
   const u32 number = connection.client;
-  if (outcome == Outcome::ok && workload_.is_for_store()) last_server_ = connection.node;
-  if (outcome == Outcome::failed && workload_.is_for_store()) {
+  if (outcome == Outcome::ok && workload_.uses_registers()) last_server_ = connection.node;
+  if (outcome == Outcome::failed && workload_.uses_registers()) {
     turn_to(node_to_ask(as_text(parcel.bytes)), number, schedule, event);
   }
   release(slot);

@@ -4,10 +4,10 @@
 #include <array>
 
 #include "core/kv/service.hpp"
+#include "sim/base/octaves.hpp"
 #include "sim/base/user/user_hook.hpp"
 #include "sim/clients/colliding_keys.hpp"
 #include "sim/clients/random_call.hpp"
-#include "sim/swarm/octaves.hpp"
 #include "snowflk/any_machine.hpp"
 #include "snowflk/random.hpp"
 
@@ -77,7 +77,7 @@ void draw_typed(const AnyType& type, const AnyMachine* seen, bool only_reads, Pr
 
 }  // namespace
 
-Workload::Workload(const WorkloadOptions& options, const AnyType* type, Commands commands,
+Workload::Workload(const WorkloadOptions& options, const AnyType* type, CommandMix commands,
                    const NodeTimes& node)
     : type_(type),
       commands_(commands),
@@ -89,7 +89,7 @@ Workload::Workload(const WorkloadOptions& options, const AnyType* type, Commands
   for (std::size_t i = 0; i < counter_keys_; ++i) keys_.push_back("n" + std::to_string(i));
   // The collisions are specific to our hash, so a user's system keeps printable keys.
   const u32 colliding =
-      commands == Commands::all ? std::min(options.colliding_keys, options.keys) : 0;
+      commands == CommandMix::all ? std::min(options.colliding_keys, options.keys) : 0;
   for (u32 i = 0; i < colliding; ++i) keys_[i] = colliding_key(i, colliding);
   if (options.any_ppm != 0) std::ranges::copy(odd_keys(), std::back_inserter(keys_));
   last_values_.resize(keys_.size());
@@ -157,7 +157,7 @@ void Workload::draw_any(u32 client, Prng& prng, std::vector<std::string>& words)
 }
 
 std::size_t Workload::final_reads() const {
-  if (commands_ != Commands::all) return std::min(keys_.size(), kReadsMax);
+  if (commands_ != CommandMix::all) return std::min(keys_.size(), kReadsMax);
   return type_ != nullptr ? reads_of(*type_).size() * kTriesOfEachRead : keys_.size();
 }
 
@@ -170,7 +170,7 @@ std::size_t Workload::draw_final_read(std::size_t number, std::vector<std::strin
     return number + 1;
   }
   const std::size_t several =
-      commands_ != Commands::all ? 1 : (keys_.size() + kReadsMax - 1) / kReadsMax;
+      commands_ != CommandMix::all ? 1 : (keys_.size() + kReadsMax - 1) / kReadsMax;
   words = {several > 1 ? "MGET" : "GET"};
   const std::size_t end = std::min(number + several, keys_.size());
   for (; number < end; ++number) words.push_back(keys_[number]);
@@ -182,16 +182,16 @@ void Workload::draw(u32 client, Prng& prng, Prng& values, std::vector<std::strin
   if (type_ != nullptr) {
     return draw_typed(*type_, seen, client <= options_.readers, prng, words);
   }
-  const bool may_read = commands_ == Commands::get_and_set || is_for_store();
-  if (client <= options_.readers || (may_read && prng.chance({1, is_for_store() ? 2U : 4U}))) {
+  const bool may_read = commands_ == CommandMix::get_and_set || uses_registers();
+  if (client <= options_.readers || (may_read && prng.chance({1, uses_registers() ? 2U : 4U}))) {
     words = {"GET", keys_[any_key(prng)]};
     return;
   }
-  if (commands_ != Commands::all) {
+  if (commands_ != CommandMix::all) {
     const std::size_t key = any_key(prng);
     const std::string last = last_values_[key];
     words = {"SET", keys_[key], fresh_value(client, key, values)};
-    if (commands_ != Commands::store_with_cas || last.empty() || prng.chance({1, 2})) return;
+    if (commands_ != CommandMix::registers_with_cas || last.empty() || prng.chance({1, 2})) return;
     words.insert(words.end(), {"IFEQ", last});
     if (prng.chance({1, 2})) last_values_[key] = last;  // So two may compete for one value.
     return;

@@ -11,6 +11,7 @@
 #include "sim/base/history.hpp"
 #include "sim/base/options.hpp"
 #include "sim/base/random.hpp"
+#include "sim/base/system.hpp"
 
 namespace snowflk {
 class AnyMachine;
@@ -20,14 +21,10 @@ namespace snowflk::sim {
 
 class Workload {
  public:
-  /// Protocol nodes take only GET and SET, and a user's Raft only SET. A user's store gets as many
-  /// reads as writes, and may have compare-and-set.
-  enum class Commands : u8 { all, get_and_set, set, store, store_with_cas };
-
   Workload() = default;
   /// `type`: a user's; null: the key-value store.
   explicit Workload(const WorkloadOptions& options, const AnyType* type = nullptr,
-                    Commands commands = Commands::all, const NodeTimes& node = {});
+                    CommandMix commands = CommandMix::all, const NodeTimes& node = {});
 
   /// Replaces `words` by the next command of `client`. Three quarters of the keys hold strings
   /// ("k0", "k1" …), the rest counters ("n0" …); few commands use the wrong kind. `values` decides
@@ -41,7 +38,7 @@ class Workload {
   /// Replaces `words` by the final read `number`, or by several together. Returns the next number.
   std::size_t draw_final_read(std::size_t number, std::vector<std::string>& words,
                               const AnyMachine* seen = nullptr) const;
-  [[nodiscard]] bool is_for_store() const { return commands_ >= Commands::store; }
+  [[nodiscard]] bool uses_registers() const { return commands_ >= CommandMix::registers; }
   /// `client` has got the reply to `operation`.
   void answered(u32 client, const History& history, const Operation& operation);
 
@@ -59,7 +56,7 @@ class Workload {
   void draw_single(u32 client, Prng& prng, std::vector<std::string>& words);
 
   const AnyType* type_ = nullptr;
-  Commands commands_ = Commands::all;
+  CommandMix commands_ = CommandMix::all;
   std::vector<u64> edges_;  // the sizes at which a node takes another path
   WorkloadOptions options_;
   std::vector<std::string> keys_;         // for strings, then for counters, then odd ones

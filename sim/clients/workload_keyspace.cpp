@@ -3,10 +3,10 @@
 #include <utility>
 
 #include "core/kv/command.hpp"
+#include "sim/base/octaves.hpp"
 #include "sim/base/time/clock.hpp"
 #include "sim/clients/random_call.hpp"
 #include "sim/clients/workload.hpp"
-#include "sim/swarm/octaves.hpp"
 
 namespace snowflk::sim {
 namespace {

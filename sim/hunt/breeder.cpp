@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "sim/base/user/store_claims.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
 
 namespace snowflk::sim::hunt {
@@ -26,8 +25,9 @@ Breeder::Breeder(const Subject& subject, u64 seed,
     : subject_(subject), prng_(stream_of(seed, 1, Stream::hunt)) {
   for (const bool protocol : {false, true}) {
     if (!suits(subject, protocol) || without.contains(protocol ? "protocol" : "whole")) continue;
+    const bool has_profiles = system_of(subject.user_code, protocol).tuning().has_profiles;
     for (const std::string_view name : method_names()) {
-      if (!without.contains(name) && (name != "focus" || !protocol || subject.raft != nullptr)) {
+      if (!without.contains(name) && (name != "focus" || has_profiles)) {
         methods_.push_back({.name = name, .protocol = protocol});
       }
     }
@@ -38,8 +38,8 @@ Breeder::Breeder(const Subject& subject, u64 seed,
 // A method gets work in proportion to its yield, but always some. New seeds get much, or all
 // worlds would descend from a few.
 std::size_t Breeder::draw_method() {
-  // A store shows few of its states, so they are a weak guide.
-  if (store_of(subject_.raft) != nullptr && methods_[0].name == kBySeed && prng_.chance({1, 2})) {
+  if (system_of(subject_.user_code).tuning().prefers_new_seeds && methods_[0].name == kBySeed &&
+      prng_.chance({1, 2})) {
     return 0;
   }
   std::vector<u64> weights;

@@ -4,10 +4,15 @@
 #include <bit>
 #include <vector>
 
+#include "core/base/describe.hpp"
 #include "core/base/hash.hpp"
-#include "sim/hunt/node_flags.hpp"
 
 namespace snowflk::sim::hunt {
+
+/// A rough picture of a node's state, as bits.
+inline constexpr u32 kFlagWords = 20;
+inline constexpr u32 kFlagCount = 64 * kFlagWords;
+using Flags = std::array<u64, kFlagWords>;
 
 SNOWFLK_ENUM(Signal,
              code,     // the ways of marks; in a traced build also edges and comparisons

@@ -5,21 +5,18 @@
 
 #include <fmt/format.h>
 
-#include "sim/base/protocol_options.hpp"
+#include "sim/base/system.hpp"
 #include "sim/scenario/file/write.hpp"
 #include "sim/swarm/fit.hpp"
-#include "sim/swarm/octaves.hpp"
 #include "sim/swarm/ranges.hpp"
 #include "sim/swarm/scoped.hpp"
-#include "sim/swarm/store_worlds.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
-#include "sim/swarm/table.hpp"
 
 namespace snowflk::sim::hunt {
 namespace {
 
-WorldOptions drawn_world(u32 seed, u32 generator, bool protocol, const machine::Type& type) {
-  return swarm_options(seed, generator, protocol ? Mode::protocol : Mode::swarm, type);
+WorldOptions drawn_world(u32 seed, u32 generator, const System& system, const machine::Type& type) {
+  return swarm_options(seed, generator, system.fixed_mode().value_or(Mode::swarm), type);
 }
 
 void redraw(u32 number, WorldOptions& options) {
@@ -29,7 +26,7 @@ void redraw(u32 number, WorldOptions& options) {
 void borrow(u32 number, WorldOptions& options) {
   swarm::borrow_options(
       number, {1, 3},
-      drawn_world(number, Recipe::kImpliedGenerator, options.protocol, *options.type), options);
+      drawn_world(number, Recipe::kImpliedGenerator, *options.system, *options.type), options);
 }
 
 /// A cluster with fewer faults gets more done.
@@ -49,29 +46,8 @@ void reconfigure(u32 number, WorldOptions& options) {
   if (number % 3 != 1) options.workload = other.workload;
 }
 
-/// Leaders are deposed and come back. A user's Raft may append no no-ops, so its logs diverge only
-/// if clients write to each leader. Other faults would end most coups early.
-void focus_on_coups(u32 number, WorldOptions& options) {
-  Prng prng = stream_of(number, 0, Stream::hunt);
-  options = swarm::calmed(options);
-  options.nodes = prng.chance({1, 4}) ? 3 : 5;
-  options.faults.coup_every = octaves(prng, milliseconds(700), seconds(2));
-  WorkloadOptions& workload = options.workload;
-  workload.clients = 3;
-  workload.loyal_ppm = 0;
-  workload.operations = 200;
-  workload.think_mean = workload.timeout = octaves(prng, milliseconds(50), milliseconds(200));
-}
-
 void add_focus(u32 number, WorldOptions& options) {
-  if (store_of(options) != nullptr) return swarm::focus_on_few_faults(number, options);
-  if (options.raft != nullptr) return focus_on_coups(number, options);
-  const auto focuses = swarm::focuses_of(Recipe::kImpliedGenerator);
-  if (options.protocol || options.nodes < 3 || options.type->newest_version() > 1) return;
-  WorldOptions focused = options;
-  focuses[number % focuses.size()].focus(stream_of(number, 0, Stream::hunt), focused);
-  if (members_may_change(options)) focused.nodes = options.nodes;
-  options = focused;
+  options.system->apply_profile(number, options);
 }
 
 /// The same faults and operations come in half the time.
@@ -147,15 +123,15 @@ std::optional<Recipe> parse_recipe(std::string_view line) {
 }
 
 bool suits(const Subject& subject, bool protocol) {
-  return protocol ? subject.type == &kv::key_value_type() : subject.raft == nullptr;
+  return protocol ? subject.type == &kv::key_value_type() : subject.user_code == nullptr;
 }
 
 WorldOptions options_of(const Subject& subject, const Recipe& recipe) {
-  WorldOptions options = drawn_world(recipe.seed, recipe.generator, recipe.protocol, *subject.type);
-  if (store_of(subject.raft) != nullptr) options = swarm::drawn_for_store(options, *subject.raft);
-  if (recipe.protocol) options = with_protocol_nodes(options, subject.raft);
-  // The ranges are those of snowflk 0.2 and later.
-  const bool may_change = recipe.protocol || options.node.minor >= swarm::kModernMinor;
+  const System& system = system_of(subject.user_code, recipe.protocol);
+  WorldOptions options = drawn_world(recipe.seed, recipe.generator, system, *subject.type);
+  system.adapt_drawn(options, subject.user_code);
+  system.adopt(options, subject.user_code);
+  const bool may_change = options.node.minor >= system.tuning().oldest_changed_minor;
   for (const auto& [letter, number] : recipe.changes) {
     if (!may_change) break;
     const WorldOptions before = options;
@@ -164,7 +140,7 @@ WorldOptions options_of(const Subject& subject, const Recipe& recipe) {
   }
   swarm::limit_to(subject.scope, options);
   if (recipe.end_ms != 0) options.chaos = std::min(options.chaos, milliseconds(recipe.end_ms));
-  if (!recipe.protocol) options.node.power_trials_ppm = kMillion / 2;
+  options.node.power_trials_ppm = system.tuning().node_probes_ppm;
   return options;
 }
 
@@ -172,7 +148,7 @@ std::string scenario_text(const Subject& subject, const Recipe& recipe) {
   const std::string forks = recipe.forks.empty() ? "" : ", " + write(recipe.forks);
   const std::string frame =
       fmt::format(R"({{"story": "A hunt has found this world: {}."{}}})", print(recipe), forks);
-  return write_world(scenario::parse(frame, *subject.type, subject.raft).value(),
+  return write_world(scenario::parse(frame, *subject.type, subject.user_code).value(),
                      options_of(subject, recipe));
 }
 

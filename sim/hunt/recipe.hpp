@@ -14,7 +14,7 @@ namespace snowflk::sim::hunt {
 /// What a hunt tests.
 struct Subject {
   const machine::Type* type = &kv::key_value_type();
-  const AnyProtocol* raft = nullptr;
+  const AnyProtocol* user_code = nullptr;
   Scope scope{};
 };
 

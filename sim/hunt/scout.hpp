@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/check/stores/store_rules.hpp"
+#include "sim/check/checks.hpp"
 #include "sim/hunt/reached.hpp"
 #include "sim/hunt/recipe.hpp"
 
@@ -28,6 +28,14 @@ struct Report {
   SNOWFLK_STATE(violation, work, digest, states, moments, named);
 };
 
+/// A system's own coverage signal. It lives for one run.
+class Coverage : public Polymorphic {
+ public:
+  /// After each event of a node. Adds new states to `reached` and to the report.
+  virtual void observe(const World& world, const StepRecord& record, Reached& reached,
+                       Report& report) = 0;
+};
+
 /// `reached` is the same afterwards.
 Report scout(const Subject& subject, const Recipe& recipe, Reached& reached, bool with_digest);
 
@@ -42,7 +50,13 @@ struct CodeTap {
 // NOLINTNEXTLINE(cppcoreguidelines-avoid-non-const-global-variables): the calls take no argument.
 inline CodeTap code_tap;
 
-void reach_new_code(u32 state);
+// The vector may grow by traced code, which must not report meanwhile.
+[[gnu::noinline]] inline void reach_new_code(u32 state) {
+  Reached* const reached = std::exchange(code_tap.reached, nullptr);
+  reached->add(state, code_tap.found);
+  code_tap.reached = reached;
+}
+
 inline void reach_code(u64 place) {
   const u32 state = Reached::state_of(Signal::code, place % (1 << 20) + code_tap.class_offset);
   if (code_tap.reached != nullptr && !code_tap.reached->has(state)) reach_new_code(state);

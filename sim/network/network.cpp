@@ -264,9 +264,4 @@ void Network::fork(u64 number) {
   }
 }
 
-bool Network::all_open() const {
-  return std::ranges::all_of(links_,
-                             [](const Link& link) { return link.state == LinkState::open; });
-}
-
 }  // namespace snowflk::sim

@@ -102,7 +102,6 @@ class Network {
   /// When a jammed link opens, what it held arrives in this order; drawn: as sent, or shuffled.
   void set_link(NodeId from, NodeId to, LinkState state, Schedule& schedule,
                 ReleaseOrder order = ReleaseOrder::drawn);
-  [[nodiscard]] bool all_open() const;
 
   /// Later draws come from other streams (Prng::fork).
   void fork(u64 number);

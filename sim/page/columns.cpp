@@ -4,14 +4,11 @@
 #include <array>
 #include <utility>
 
-#include "sim/base/user/store_claims.hpp"
-#include "sim/check/stores/store_rules.hpp"
 #include "sim/page/event_text.hpp"
 #include "sim/page/node_facts.hpp"
 #include "sim/story/actor.hpp"
 #include "sim/story/entries.hpp"
 #include "sim/story/phrases.hpp"
-#include "sim/story/store_phrases.hpp"
 
 namespace snowflk::sim::page {
 namespace {
@@ -54,7 +51,7 @@ Columns::Columns(const Columns& other, const scenario::Scenario& scenario, std::
       calls_(other.calls_) {}
 
 void Columns::event(const World& world, const StepRecord& record) {
-  if (const auto& numbers = world.replay().numbers(); !numbers.empty() && data_.events() == 0) {
+  if (const auto& numbers = world.replay().numbers; !numbers.empty() && data_.events() == 0) {
     data_ = PageData{numbers};
     seen_.resize(numbers.size() + 1);
   }
@@ -68,11 +65,9 @@ void Columns::event(const World& world, const StepRecord& record) {
     read_message(record.bytes, event);
   }
   event.weight = weight_of(record, event);
-  if (store_of(scenario_.raft) != nullptr && record.stepped && !event.text.contains("prints: ")) {
-    if (story::store_acts(record, story::actor_of(world, record.node))) {
-      event.weight = Weight::notable;
-    } else if (event.weight == Weight::notable) {
-      event.weight = Weight::quiet;
+  if (record.stepped && !event.text.contains("prints: ")) {
+    if (const auto is_notable = world.host(record.node).node->notes(record).is_notable) {
+      event.weight = *is_notable ? Weight::notable : std::max(event.weight, Weight::quiet);
     }
   }
   data_.add(event);
@@ -109,8 +104,7 @@ void Columns::touched(const World& world) {
 void Columns::ended(const World& world) {
   if (!shows_copy_) touched(world);
   messages_.end(world, data_);
-  if (store_of(scenario_.raft) == nullptr) return;
-  for (const OperationId id : judge_store_history(world.history()).operations) {
+  for (const OperationId id : world.system().blamed_operations(world.history())) {
     if (id.value < calls_.size()) calls_[id.value].is_named = 1;
   }
 }
@@ -139,9 +133,10 @@ void Columns::note_world(const World& world) {
 
 void Columns::note_timer(const World& world, NodeId node) {
   const Host& host = world.host(node);
-  const auto raft = host.node.view();
+  const auto raft = host.node->view();
   const bool waits = host.running && raft && raft->role != raft::Role::leader;
-  const Instant timer = host.node.raft() != nullptr ? host.node.raft()->deadline() : host.deadline;
+  const Instant timer =
+      host.node->raft() != nullptr ? host.node->raft()->deadline() : host.deadline;
   const Instant election = waits ? timer : kNever;
   if (std::exchange(seen_[data_.lane(node)].election, election) == election) return;
   const Duration left = host.clock.when(election, world.now()) - world.now();
@@ -158,8 +153,8 @@ void Columns::note_node(const World& world, NodeId node) {
   data_.set_node(lane, facts);
   note_timer(world, node);
   const std::array<u32, 3> keys_from{facts.applied, facts.keys, facts.standing};
-  if (std::exchange(seen_[lane].keys_from, keys_from) != keys_from ||
-      store_of(scenario_.raft) != nullptr) {
+  // Without a log, no index shows when keys change.
+  if (std::exchange(seen_[lane].keys_from, keys_from) != keys_from || !world.raft(node)) {
     data_.set_keys(lane, keys_of(world.host(node)));
   }
 }
@@ -238,13 +233,13 @@ std::string Columns::finish(std::string_view about) {
   data_.set_calls(std::move(calls_));
   static constexpr auto kKinds = names_of(std::type_identity<Happening>{});
   std::vector<std::string_view> messages = message_names();
-  if (const AnyProtocol* raft = scenario_.raft) {
-    messages.insert(messages.end(), raft->messages.begin(), raft->messages.end());
-  }
+  const auto own = scenario_.system().own_messages(scenario_.user_code);
+  messages.insert(messages.end(), own.begin(), own.end());
   std::vector<std::string_view> kinds{kKinds.begin(), kKinds.end()};
   kinds.emplace_back("trial");
   std::string members{about};
-  if (store_of(scenario_.raft) != nullptr) members += R"(,"store":true)";
+  // The viewer then draws no terms and no logs.
+  if (!scenario_.system().has_properties(PropertyFamily::raft)) members += R"(,"store":true)";
   if (in_trial_) members += R"(,"in_trial":true)";
   return data_.pack(members, {.kinds = kinds, .messages = messages});
 }

@@ -8,7 +8,7 @@ namespace snowflk::sim::page {
 namespace {
 
 /// The last entry with a damaged byte in its payload; 0: there is none, or the log is not open.
-u32 entry_hit_by(const DiskDamage& damage, const node::Node& node) {
+u32 entry_hit_by(const DiskDamage& damage, const SimNode& node) {
   const raft::Raft* raft = node.raft();
   if (raft == nullptr || damage.file.kind != bitcask::FileKind::segment) return 0;
   const raft::Log& log = raft->log();
@@ -17,7 +17,7 @@ u32 entry_hit_by(const DiskDamage& damage, const node::Node& node) {
   for (LogIndex index = log.first_index(); index <= last; index = index.next()) {
     const u32 size = log.entry(index).size;
     if (size == 0) continue;
-    const bitcask::RecordLocation place = node.store().record_location(index, 0, 1);
+    const bitcask::RecordLocation place = node.locate(index).value();
     const bool overlaps =
         place.offset < damage.offset + damage.bytes && damage.offset < place.offset + size;
     if (place.segment == damage.file.number && overlaps) hit = index.value;
@@ -54,8 +54,7 @@ bool DirectoryView::observe(const Host& host, const StepRecord& record) {
            (done->action != DiskActionKind::sync && done->action != DiskActionKind::sync_directory);
   }
   // Only a repair writes over the bytes of a numbered file.
-  const bool overwrites =
-      host.node.whole().is_repairing() || !bitcask::is_numbered(done->file.kind);
+  const bool overwrites = host.node->activity().repairing || !bitcask::is_numbered(done->file.kind);
   return (overwrites && mend(done->file)) || changed;
 }
 
@@ -64,7 +63,7 @@ std::vector<FileSeen> DirectoryView::files(const Host& host) {
     if (damage.bytes == 0 || std::ranges::find(known_, damage, &Known::damage) != known_.end()) {
       continue;
     }
-    known_.push_back({.damage = damage, .entry = entry_hit_by(damage, host.node.whole())});
+    known_.push_back({.damage = damage, .entry = entry_hit_by(damage, *host.node)});
   }
   std::vector<bitcask::FoundFile> found;
   host.disk.list(found);

@@ -5,12 +5,9 @@
 #include <fmt/format.h>
 
 #include "sim/base/frames_seen.hpp"
+#include "sim/base/user/user_frame.hpp"
 #include "sim/story/phrases.hpp"
-#include "sim/story/store_phrases.hpp"
-#include "sim/story/user_phrases.hpp"
 #include "sim/world/world.hpp"
-#include "snowflk/protocol.hpp"
-#include "snowflk/replicated.hpp"
 
 namespace snowflk::sim::page {
 namespace {
@@ -160,23 +157,24 @@ std::string event_title(const StepRecord& record) {
 
 std::string event_text(const World& world, const StepRecord& record) {
   std::string text = text_of_call(world, record);
-  bool names_sender = false;
-  if (const auto* frame = std::get_if<FrameDelivered>(&record.what)) {
-    const AnyProtocol* raft = world.options().raft;
-    const auto message = raft != nullptr ? user_message_in(record.bytes) : std::nullopt;
-    text = message && raft != nullptr ? story::described(*raft, *message)
-                                      : text_of_frame(*frame, record.bytes);
-    names_sender = text.starts_with(story::n(frame->from));
+  if (record.node.nobody()) {
+    add(text, text_of_happening(record.what));
+    return text;
   }
   const story::Actor actor = story::actor_of(world, record.node);
-  const bool jumps = std::holds_alternative<ClockJumped>(record.what);
-  add(text, jumps ? story::phrase_fault(record.what, actor) : text_of_happening(record.what));
-  if (record.node.nobody()) return text;
+  const SimNode& node = *actor.source;
+  bool names_sender = false;
+  if (const auto* frame = std::get_if<FrameDelivered>(&record.what)) {
+    const auto own = node.describe_message(record.bytes);
+    text = own ? *own : text_of_frame(*frame, record.bytes);
+    names_sender = text.starts_with(story::n(frame->from));
+  }
+  add(text, node.describe_fault(record.what).value_or(text_of_happening(record.what)));
   // After a sentence about the sender, a phrase without a subject would seem to be about it too.
   const auto tell = [&](const std::string& phrase) {
     add(text, names_sender ? with_subject(record.node, phrase) : phrase);
   };
-  for (const std::string& phrase : story::store_phrases(record, actor, true)) tell(phrase);
+  for (const std::string& phrase : node.describe_actions(record, true)) tell(phrase);
   for (const node::Event& event : record.effects->events) {
     if (const auto* of_raft = std::get_if<raft::Event>(&event)) {
       // Its log is gone if the node halted in this step.
@@ -188,11 +186,12 @@ std::string event_text(const World& world, const StepRecord& record) {
     }
     tell(story::phrase(event, actor, record.effects->events));
   }
-  tell(story::end_in_step(record, actor));
+  const StepNotes notes = node.notes(record);
+  tell(notes.failure);
   tell(first_refusal(*record.effects));
   for (const node::Halt& halt : record.effects->halt) tell("halts: " + halt.reason);
   // The page takes the text apart at these.
-  for (const std::string& line : story::printed_in(record, actor)) add(text, line);
+  for (const std::string& line : notes.printed) add(text, "prints: " + line);
   return text;
 }
 

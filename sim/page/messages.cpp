@@ -4,8 +4,8 @@
 #include <array>
 
 #include "sim/base/frames_seen.hpp"
+#include "sim/base/user/user_frame.hpp"
 #include "sim/page/event_text.hpp"
-#include "sim/story/user_phrases.hpp"
 
 namespace snowflk::sim::page {
 namespace {
@@ -30,11 +30,10 @@ u32 microseconds_between(VirtualTime from, VirtualTime to) {
 MessageRow row_of_frame(const World& world, NodeId from, NodeId to, Bytes frame, PageData& data) {
   Event read;
   read_message(frame, read);
-  const AnyProtocol* raft = world.options().raft;
-  const auto message = user_message_in(frame);
+  // In a replay, the sender may have no host.
+  const auto own = world.lives().hosts().front().node->describe_message(frame);
   return {.event = data.events(),
-          .text = data.id_of(message && raft != nullptr ? story::described(*raft, *message)
-                                                        : frame_text(from, frame)),
+          .text = data.id_of(own ? *own : frame_text(from, frame)),
           .to = data.lane(to),
           .message = read.message,
           .answer = read.answer,

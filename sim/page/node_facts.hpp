@@ -12,12 +12,11 @@ namespace snowflk::sim::page {
 /// Of a simulated node. `data` gives each node its lane.
 NodeFacts facts_of(const World& world, NodeId node, const PageData& data);
 /// Of a real one, without its lease.
-NodeFacts facts_of(const node::Node& node, story::Standing standing);
+NodeFacts facts_of(const raft::Raft* raft, const NodeStatus& status, story::Standing standing);
 /// When the lease ends that `raft` has `now`; kLongAgo: it has none, or is null.
 Instant lease_end(const raft::Raft* raft, Instant now);
 
-/// Empty if the node is down, replicates a user's type, or has more than kKeysShown. A user's
-/// store has "label", and each field with a dot before its name.
+/// Empty if the node is down, or has more than kKeysShown.
 std::vector<KeySeen> keys_of(const Host& host);
 
 }  // namespace snowflk::sim::page

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "sim/base/options.hpp"
+#include "sim/base/system.hpp"
 #include "sim/base/violation.hpp"
 #include "sim/scenario/deviations.hpp"
 #include "sim/scenario/step.hpp"
@@ -20,7 +21,7 @@ namespace snowflk::sim::scenario {
 
 struct Scenario {
   const machine::Type* type = &kv::key_value_type();  // what the nodes replicate
-  const AnyProtocol* raft = nullptr;                  // a user's; then the mode is `protocol`
+  const AnyProtocol* user_code = nullptr;             // a user's; then the mode is `protocol`
   Scope scope;
   std::string story;
   u32 nodes = 3;
@@ -45,6 +46,9 @@ struct Scenario {
   Value file;                            // checked; options_of() applies its options
   u64 hash = 0;                          // of the file's bytes
 
+  [[nodiscard]] const System& system() const {
+    return system_of(user_code, mode == Mode::protocol);
+  }
   /// Whether all that the script does not drive by hand happens at once after each step.
   [[nodiscard]] bool comes_to_rest() const { return recorded || rest_after_steps; }
 };
@@ -58,7 +62,7 @@ inline u32 form_of(const Scenario& scenario) {
 /// Reads a scenario from any bytes, or returns the first error in them.
 std::expected<Scenario, ParseError> parse(std::string_view bytes,
                                           const machine::Type& type = kv::key_value_type(),
-                                          const AnyProtocol* raft = nullptr);
+                                          const AnyProtocol* user_code = nullptr);
 
 /// The defaults of a scenario that is no swarm: no faults, and no clients unless the file has a
 /// workload.

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "core/base/assert.hpp"
-#include "sim/base/time/time.hpp"
+#include "sim/base/virtual_time.hpp"
 #include "sim/scenario/step_args.hpp"
 
 namespace snowflk::sim::scenario {

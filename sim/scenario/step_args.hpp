@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/base/time/time.hpp"
+#include "sim/base/virtual_time.hpp"
 #include "sim/scenario/syntax/expectation.hpp"
 
 namespace snowflk::sim::scenario {

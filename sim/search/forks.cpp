@@ -54,7 +54,7 @@ u64 look_of(const World& world, NodeId node, const Highest& highest) {
   add(host.running ? host.paused ? 1 : 0 : host.given_up ? 3 : 2);
   add(links_of(world, node));
   add(world.host(node).disk.tasks(bitcask::Lane::log).empty() ? 0 : 1);
-  const auto raft = host.node.view();
+  const auto raft = host.node->view();
   if (!raft) return look;
   const u64 last = raft->log->last_index().value;
   const u64 commit = raft->commit.value;

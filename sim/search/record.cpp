@@ -4,7 +4,6 @@
 #include <iterator>
 #include <utility>
 
-#include "sim/base/user/store_claims.hpp"
 #include "sim/search/guarded_run.hpp"
 #include "sim/search/rewrites.hpp"
 
@@ -122,7 +121,7 @@ std::vector<Recording> tellings_of(const Recorder& recorder, const scenario::Sce
   const auto add_healed = [&](Recording told) {
     told.scenario.heal = true;
     tellings.push_back(told);
-    if (options.workload.clients == 0 || options.raft != nullptr) return;
+    if (options.workload.clients == 0 || !options.system->tuning().records_final_reads) return;
     tellings.push_back(with_final_reads(told, options));
   };
   const bool is_stuck = failure.kind == ViolationKind::liveness && recorder.saw_healing();
@@ -132,9 +131,7 @@ std::vector<Recording> tellings_of(const Recorder& recorder, const scenario::Sce
   add_healed(before_healing);
   if (!recorder.saw_healing()) return tellings;
   std::ranges::move(recorder.losses(), std::back_inserter(before_healing.scenario.script));
-  if (const AnyStore* store = store_of(options); store == nullptr || store->survives.loss) {
-    add_healed(std::move(before_healing));
-  }
+  if (options.system->may_lose_messages(options)) add_healed(std::move(before_healing));
   // A failure may need what the clients wrote after the healing.
   const auto& script = whole.scenario.script;
   const auto is_request = [](const Step& step) { return step.verb == scenario::Verb::propose; };

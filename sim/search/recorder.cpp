@@ -80,7 +80,7 @@ void Recorder::say(const World& world, std::string_view) { note_healing(world); 
 void Recorder::note_healing(const World& world) {
   if (!world.healed() || before_healing_ != SIZE_MAX) return;
   before_healing_ = steps_.size();
-  if (world.options().protocol) return;
+  if (!world.system().supports(FaultClass::disk_full)) return;
   const EventId last = steps_.empty() ? EventId{} : steps_.back().event;
   for (const Verb verb : {Verb::free, Verb::mend}) {
     Step step{verb};
@@ -326,7 +326,7 @@ Recording Recorder::recording(const scenario::Scenario& of, const WorldOptions& 
   scenario.under_way = true;
   scenario.heal = until_healing;
   scenario.by_hand = {"timers", "messages", "disks"};
-  if (!options.protocol) scenario.by_hand.emplace_back("streams");
+  if (options.system->uses_streams()) scenario.by_hand.emplace_back("streams");
   if (reads_ == Reads::by_hand) scenario.by_hand.emplace_back("reads");
   const std::size_t end = until_healing ? std::min(before_healing_, steps_.size()) : steps_.size();
   auto fork = of.deviations.forks.begin();

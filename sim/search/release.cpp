@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/base/user/store_claims.hpp"
 #include "sim/search/rewrites.hpp"
 #include "sim/search/step_parts.hpp"
 
@@ -35,7 +34,7 @@ void release_disk_partly(Smallest& best, u32 node) {
 bool may_lose_order(const Smallest& best) {
   const scenario::Scenario& schedule = best->scenario;
   if (best.size() <= kStepsFew) return false;
-  if (best->options.protocol && store_of(best->options) == nullptr) return false;
+  if (!best->options.system->tuning().shrinks_order) return false;
   return !schedule.by_hand.empty() ||
          std::ranges::count(schedule.script, scenario::Verb::by_hand, &scenario::Step::verb) != 0;
 }
@@ -70,9 +69,8 @@ void release_disks(Smallest& best) {
 
 void release_timers(Smallest& best) {
   constexpr u64 kWakesMany = 16;
-  // Without pre-votes, free timers fill the run with elections that nobody hears.
-  const bool is_user_raft = best->options.raft != nullptr && store_of(best->options) == nullptr;
-  if (is_user_raft && best.failure().kind != ViolationKind::liveness) return;
+  const bool is_stuck = best.failure().kind == ViolationKind::liveness;
+  if (!is_stuck && !best->options.system->tuning().shrinks_timers) return;
   if (count_wakes(*best) < kWakesMany) return;
   std::vector<Recording> candidates{with_timers_from(*best, 0)};
   for (std::size_t from = 1; from < best.size(); from *= 2) {

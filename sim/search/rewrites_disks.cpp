@@ -101,8 +101,9 @@ Recording with_disk_held_from(const Recording& recording, u32 node, std::size_t 
   for (std::size_t at = 0; at < script.size(); ++at) {
     if (at == from) steps.push_back(step_of(Verb::hold_disk, node, VirtualTime{}));
     if (at < from && is_at(script[at], Verb::finish, node) &&
-        script[at].args<FinishArgs>().error.empty())
+        script[at].args<FinishArgs>().error.empty()) {
       continue;
+    }
     steps.push_back(script[at]);
   }
   script = std::move(steps);

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "sim/base/user/store_claims.hpp"
 #include "sim/search/random_edits.hpp"
 #include "sim/search/release.hpp"
 #include "sim/search/rewrites.hpp"
@@ -39,7 +38,7 @@ class Shrinker {
          &Shrinker::shorten_crashes, &Shrinker::ask_leaders, &Shrinker::drop_nodes,
          &Shrinker::drop_waits);
     drop_steps(1);
-    if (store_of(best_->options) != nullptr) {
+    if (best_->options.system->tuning().shrinks_by_random_edits) {
       each(edit_at_random, &Shrinker::drop_nodes, &Shrinker::drop_waits);
     }
     while (!exhausted() &&

@@ -54,7 +54,8 @@ class FileShrinker {
         static_cast<std::size_t>(std::ranges::find(less.file.keys, key) - less.file.keys.begin());
     erase_items(less.file.items[at], from, to);
     if (less.file.items[at].items.empty()) erase_items(less.file, at, at + 1);
-    auto read = scenario::parse(scenario::write_world(less, best_.options), *less.type, less.raft);
+    auto read =
+        scenario::parse(scenario::write_world(less, best_.options), *less.type, less.user_code);
     if (!read) return std::nullopt;
     const WorldOptions options = scenario::run_options(*read, read->seed);
     return Recording{.scenario = *std::move(read), .options = options};

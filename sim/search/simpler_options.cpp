@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/base/protocol_options.hpp"
+#include "sim/base/system.hpp"
 #include "sim/scenario/file/defaults.hpp"
 #include "sim/scenario/run/fault_report.hpp"
 
@@ -89,7 +89,7 @@ std::optional<WorldOptions> without_in_form(u32 form, const WorldOptions& option
   if (form == 1 || gone.name != "node") return without(options, gone);
   WorldOptions quieter = options;
   quieter.node = scenario::node_defaults(form);
-  if (options.protocol) quieter = with_protocol_nodes(quieter, options.raft);
+  options.system->restrict_options(quieter);
   if (equal(quieter, options)) return std::nullopt;
   return quieter;
 }

@@ -11,10 +11,8 @@
 namespace snowflk::sim::search {
 namespace {
 
-constexpr u64 kSeedsPerCut = 24;
 constexpr u64 kSeedsPerQuickCut = 3;
-constexpr u64 kProtocolSeedsPerCut = 400;  // Their runs are that much cheaper.
-constexpr u64 kCutEvents = 60'000;         // of all seeds of a cut, so a long world gets fewer
+constexpr u64 kCutEvents = 60'000;  // of all seeds of a cut, so a long world gets fewer
 constexpr int kRoundsMax = 3;
 constexpr u64 kStepsShort = 400;  // Delta debugging does well from here on.
 constexpr u64 kVariantsAtOnce = 16;
@@ -98,7 +96,7 @@ class WorldShrinker {
   [[nodiscard]] u64 seeds_allowed() const {
     const scenario::Deviations& deviations = scenario_.deviations;
     if (!deviations.forks.empty() || deviations.crash_point) return 1;
-    return scenario_.mode == Mode::protocol ? kProtocolSeedsPerCut : kSeedsPerCut;
+    return scenario_.system().tuning().seeds_per_cut;
   }
 
   /// Lets the faults of `world` end when it fails. Returns the steps up to then, or to the healing.
@@ -158,8 +156,8 @@ WorldOptions smaller_world(const scenario::Scenario& scenario, const WorldOption
     effort.pass = "a smaller world";
     shrinker.leave_connection_trial(best);
     shrinker.ship_bounds(best);
-    const bool is_thorough = round == 0 || scenario.mode == Mode::protocol;
-    const bool was_cut = shrinker.cut(best, is_thorough ? UINT64_MAX : kSeedsPerQuickCut);
+    const u64 seeds = round == 0 ? UINT64_MAX : scenario.system().tuning().seeds_per_later_cut;
+    const bool was_cut = shrinker.cut(best, seeds);
     if (round == 0) shrinker.hasten(best);
     if (round > 0 && !was_cut) break;
   }

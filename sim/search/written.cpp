@@ -5,7 +5,6 @@
 
 #include <fmt/format.h>
 
-#include "sim/base/user/store_claims.hpp"
 #include "sim/scenario/file/write.hpp"
 #include "sim/search/guarded_run.hpp"
 #include "sim/search/rewrites.hpp"
@@ -143,9 +142,7 @@ std::string file_of(const Recording& recording, const Failure& failure, std::str
                                     is_schedule ? "schedule" : form, origin,
                                     asserted ? "an assertion" : failure.property, failure.sentence);
   if (!is_schedule) return scenario::write_world(told.scenario, told.options);
-  if (store_of(told.options) != nullptr) return scenario::write(told.scenario, told.options, "");
-  // Every correct core meets this expectation. The checks judge the run in any case.
-  return scenario::write(told.scenario, told.options, R"({"leaders_per_term_max": 1})");
+  return scenario::write(told.scenario, told.options, told.options.system->standard_expectation());
 }
 
 }  // namespace snowflk::sim::search

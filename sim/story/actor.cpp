@@ -1,12 +1,8 @@
 #include "sim/story/actor.hpp"
 
-#include "core/node/membership/member_directories.hpp"
-#include "sim/base/text/printable.hpp"
-#include "sim/protocol/protocol_node.hpp"
 #include "sim/world/world.hpp"
 
 namespace snowflk::sim::story {
-namespace {
 
 Standing standing_in(raft::Role role) {
   switch (role) {
@@ -16,20 +12,6 @@ Standing standing_in(raft::Role role) {
     case raft::Role::leader: return Standing::leader;
   }
   return Standing::down;
-}
-
-}  // namespace
-
-Standing standing_of(const node::Node& node) {
-  if (node.phase() == node::Phase::waiting) return Standing::waiting;
-  if (node.raft() == nullptr) return Standing::booting;
-  const raft::Member* self = node.members().find(node.options().self);
-  // A newcomer is not listed until it has the entry that added it.
-  const bool learns =
-      self == nullptr ? node.options().self > node.members().highest() : !self->votes();
-  if (node.raft()->role() != raft::Role::follower) return standing_in(node.raft()->role());
-  if (node.directories().is_removed()) return Standing::removed;
-  return learns ? Standing::learner : Standing::follower;
 }
 
 std::string_view name_of(Standing standing) {
@@ -54,11 +36,10 @@ Actor actor_of(const World& world, NodeId node) {
   Actor actor;
   actor.node = node;
   if (node.nobody()) return actor;
-  const HostedNode& state = world.host(node).node;
-  if (state.is_whole()) actor.state = &state.whole();
-  actor.protocol = state.protocol();
-  if (actor.protocol != nullptr) actor.user = actor.protocol->user();
-  actor.store = state.store();
+  const SimNode& state = *world.host(node).node;
+  actor.source = &state;
+  actor.core = state.raft();
+  actor.state_differs = state.status().state_differs;
   actor.disk = &world.host(node).disk;
   actor.raft = state.view();
   if (actor.raft) actor.term = actor.raft->term;
@@ -68,12 +49,9 @@ Actor actor_of(const World& world, NodeId node) {
     actor.standing = Standing::down;
   } else if (world.is_paused(node)) {
     actor.standing = Standing::paused;
-  } else if (actor.store != nullptr) {
-    constexpr std::size_t kLabelBytesShown = 13;
-    actor.standing = Standing::up;
-    actor.label = printable(actor.store->label, kLabelBytesShown);
   } else {
-    actor.standing = state.is_whole() ? standing_of(state.whole()) : standing_in(actor.raft->role);
+    actor.standing = actor.raft ? standing_in(actor.raft->role) : Standing::up;
+    state.describe_role(actor);
   }
   return actor;
 }

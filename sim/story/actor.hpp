@@ -3,15 +3,13 @@
 
 #include <string_view>
 
-#include "core/node/node.hpp"
+#include "core/node/api/boundary.hpp"
 #include "sim/base/raft_view.hpp"
 #include "sim/disk/disk.hpp"
 
 namespace snowflk::sim {
-class ProtocolNode;
-class UserNode;
+class SimNode;
 class World;
-struct StoreFront;
 }  // namespace snowflk::sim
 
 namespace snowflk::sim::story {
@@ -23,7 +21,7 @@ enum class Standing : u8 {
   booting,
   waiting,
   refusing,
-  up,  // a node of a user's store
+  up,  // a node without a Raft
   follower,
   learner,
   removed,
@@ -33,21 +31,19 @@ enum class Standing : u8 {
 };
 std::string_view name_of(Standing standing);
 
-/// Of a node whose process runs, and which does not refuse.
-Standing standing_of(const node::Node& node);
+Standing standing_in(raft::Role role);
 
 struct Actor {
   NodeId node;  // nobody: the world, a client or the script
   Standing standing = Standing::down;
   Term term;
   std::optional<RaftView> raft{};
-  // A node has one of these two.
-  const node::Node* state = nullptr;
-  const ProtocolNode* protocol = nullptr;
-  const Disk* disk = nullptr;      // null: nobody
-  const UserNode* user = nullptr;  // if the node runs a user's Raft or store
-  const StoreFront* store = nullptr;
-  std::string label{};  // that a store shows while it is up
+  const raft::Raft* core = nullptr;  // null unless it runs core/raft
+  bool state_differs = false;
+  // These are null for nobody, and for a real node.
+  const SimNode* source = nullptr;
+  const Disk* disk = nullptr;
+  std::string label{};  // shown instead of the role
 };
 
 /// As it is now. Borrows from `world`.

@@ -7,7 +7,7 @@
 
 #include "sim/base/releases.hpp"
 #include "sim/base/text/command_text.hpp"
-#include "sim/protocol/protocol_node.hpp"
+#include "sim/world/nodes/sim_node.hpp"
 
 namespace snowflk::sim::story {
 namespace {
@@ -39,18 +39,6 @@ std::string term_row(const raft::Log& log, LogIndex first, LogIndex last) {
   return row;
 }
 
-/// From memory, which has all that is not durable yet, or else from disk.
-std::vector<std::byte> payload_of(const Actor& actor, LogIndex index) {
-  const bitcask::Store& store = actor.state->store();
-  if (const auto payload = store.payload(index)) return {payload->begin(), payload->end()};
-  const u32 size = actor.raft->log->entry(index).size;
-  const bitcask::RecordLocation location = store.record_location(index, 0, size);
-  std::vector<std::byte> bytes(size);
-  bytes.resize(actor.disk->peek(bitcask::data_file(location.segment), location.offset, bytes));
-  bitcask::mask_payload(bytes, location.segment, location.offset);
-  return bytes;
-}
-
 }  // namespace
 
 std::string log_row(const raft::Log& log) {
@@ -78,10 +66,7 @@ std::string phrase_entry(const Actor& actor, LogIndex index) {
   if (const u16 version = raft::version_of(kind); version != 0) {
     return fmt::format("use {}", release_text(version));
   }
-  if (actor.protocol != nullptr) {
-    return phrase_payload(&kv::key_value_type(), actor.protocol->command(index));
-  }
-  return phrase_payload(actor.state->options().type, payload_of(actor, index));
+  return phrase_payload(actor.source->options().type, actor.source->command_at(*actor.disk, index));
 }
 
 std::string phrase_entries(const Actor& actor, LogIndex first, LogIndex last) {

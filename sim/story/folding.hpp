@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/base/time/time.hpp"
+#include "sim/base/virtual_time.hpp"
 #include "sim/story/actor.hpp"
 
 namespace snowflk::sim::story {

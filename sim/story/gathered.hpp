@@ -10,7 +10,7 @@
 
 #include "core/base/types.hpp"
 #include "sim/base/history.hpp"
-#include "sim/base/time/time.hpp"
+#include "sim/base/virtual_time.hpp"
 #include "sim/story/actor.hpp"
 
 namespace snowflk::sim::story {

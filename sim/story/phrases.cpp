@@ -14,7 +14,7 @@
 #include "sim/base/text/command_text.hpp"
 #include "sim/base/text/configuration_text.hpp"
 #include "sim/story/entries.hpp"
-#include "sim/story/user_phrases.hpp"
+#include "sim/world/nodes/sim_node.hpp"
 
 namespace snowflk::sim::story {
 namespace {
@@ -74,14 +74,15 @@ std::string phrase_configuration(const Actor& actor, const raft::ConfigurationUs
   const std::string which = used.index == LogIndex{}
                                 ? "its first configuration again"
                                 : fmt::format("the configuration of entry {}", used.index.value);
-  const raft::Raft* raft = actor.state->raft();
+  const raft::Raft* raft = actor.core;
   if (raft == nullptr || raft->configuration_index() != used.index) return "uses " + which;
   return fmt::format("uses {}: {}", which, text_of(raft->configuration()));
 }
 
 std::string of_raft(const raft::Event& event, const Actor& actor,
                     std::span<const node::Event> step) {
-  if (std::string seen = without_reason(event, actor); !seen.empty()) return seen;
+  const auto own = actor.source != nullptr ? actor.source->describe_event(event) : std::nullopt;
+  if (own) return *own;
   const NodeId self = actor.node;
   return std::visit(
       Overloaded{
@@ -205,9 +206,8 @@ std::string of_node(const node::NodeEvent& event, const Actor& actor) {
             return fmt::format("refuses a message from {}: {}", n(e.from), why(e.fault));
           },
           [&](const node::Refusing&) {
-            return fmt::format(
-                "refuses to vote, stand or serve: {}",
-                actor.state->directories().differs() ? "its state differs" : "its log is damaged");
+            return fmt::format("refuses to vote, stand or serve: {}",
+                               actor.state_differs ? "its state differs" : "its log is damaged");
           },
           [](const node::StatesCompared& e) {
             const char* found = e.differing == 0 ? "all that have answered agree again"

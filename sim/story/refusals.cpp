@@ -4,10 +4,9 @@
 
 #include <fmt/format.h>
 
-#include "core/node/membership/member_directories.hpp"
 #include "sim/base/frames_seen.hpp"
-#include "sim/protocol/protocol_node.hpp"
 #include "sim/story/phrases.hpp"
+#include "sim/world/nodes/sim_node.hpp"
 
 namespace snowflk::sim::story {
 namespace {
@@ -83,11 +82,10 @@ std::string on(NodeId from, const raft::PreVote& m, const raft::Raft& raft,
 std::string Refusals::phrase(const StepRecord& record, const Actor& actor, Told told) {
   const auto* delivered = std::get_if<FrameDelivered>(&record.what);
   if (delivered == nullptr || !record.stepped || delivered->damaged) return {};
-  const node::Node* whole = actor.state;
-  const raft::Raft* raft = whole != nullptr ? whole->raft() : actor.protocol->raft();
+  const raft::Raft* raft = actor.core;
   if (raft == nullptr || std::ranges::any_of(record.effects->events, is_rejected)) return {};
-  if (whole != nullptr && whole->directories().refuses(delivered->from)) return {};
-  const node::Options& options = whole != nullptr ? whole->options() : actor.protocol->options();
+  if (actor.source->ignores(delivered->from)) return {};
+  const node::Options& options = actor.source->options();
   const auto frame = wire::decode(options.cluster, record.bytes, options.version);
   if (!frame) return {};
   const NodeId from = frame->from;

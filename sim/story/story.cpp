@@ -6,11 +6,10 @@
 #include <fmt/format.h>
 
 #include "core/base/assert.hpp"
+#include "sim/base/user/user_frame.hpp"
 #include "sim/story/entries.hpp"
 #include "sim/story/in_order.hpp"
 #include "sim/story/phrases.hpp"
-#include "sim/story/store_phrases.hpp"
-#include "sim/story/user_phrases.hpp"
 
 namespace snowflk::sim::story {
 namespace {
@@ -46,6 +45,16 @@ bool is_a_cause(const Happening& what) {
          std::holds_alternative<NodeResumed>(what);
 }
 
+/// "gets request_vote from n2: term 3", if the step took a message that the node describes itself.
+std::string message_in_step(const StepRecord& record, const Actor& actor) {
+  const auto* frame = std::get_if<FrameDelivered>(&record.what);
+  if (frame == nullptr || !record.stepped) return {};
+  const auto fields = actor.source->describe_message(record.bytes);
+  if (!fields) return {};
+  return fmt::format("gets {} from n{}{}{}", frame_name(record.bytes), frame->from.value,
+                     fields->empty() ? "" : ": ", *fields);
+}
+
 void add(Sentences& told, std::string text, Tone tone = Tone::plain) {
   if (!text.empty()) told.push_back({.text = std::move(text), .tone = tone});
 }
@@ -62,23 +71,28 @@ void Story::observe(const StepRecord& record, const Actor& actor, const History&
   if (!gather(record)) {
     if (style_.every_operation) observe_operation(record, history);
     const bool better = std::holds_alternative<NodeResumed>(record.what);
-    std::string text = phrase_fault(record.what, actor);
+    const auto own = actor.node.nobody() ? std::nullopt : actor.source->describe_fault(record.what);
+    std::string text = own ? *own : phrase(record.what);
     if (record.aimed && !text.empty()) text += " (aimed)";
     add(told, std::move(text), better ? Tone::plain : Tone::fault);
   }
-  if (!actor.node.nobody()) observe_events(record, actor, told);
+  if (actor.node.nobody()) return tell(record.at, actor, told);
+  const StepNotes notes = actor.source->notes(record);
+  observe_events(record, actor, notes, told);
+  // Two steps without events may read alike and still differ, so a full story folds none.
   tell(record.at, actor, told,
-       is_a_cause(record.what) || (actor.store != nullptr && every_message_));
+       is_a_cause(record.what) || (notes.is_notable.has_value() && every_message_));
 }
 
-void Story::observe_events(const StepRecord& record, const Actor& actor, Sentences& told) {
-  std::vector<std::string> printed = printed_in(record, actor);
-  std::string end = end_in_step(record, actor);
-  const bool acts = !record.effects->events.empty() || store_acts(record, actor);
+void Story::observe_events(const StepRecord& record, const Actor& actor, const StepNotes& notes,
+                           Sentences& told) {
+  const bool acts = !record.effects->events.empty() || notes.is_notable.value_or(false);
   const bool matters = every_message_ || (style_.every_operation && acts);
-  if (matters || !printed.empty() || !end.empty()) add(told, message_in_step(record, actor));
-  for (std::string& line : printed) add(told, std::move(line));
-  for (std::string& line : store_phrases(record, actor, matters)) add(told, std::move(line));
+  if (matters || !notes.printed.empty() || !notes.failure.empty()) {
+    add(told, message_in_step(record, actor));
+  }
+  for (const std::string& line : notes.printed) add(told, "prints: " + line);
+  for (const std::string& line : actor.source->describe_actions(record, matters)) add(told, line);
   bool log = false;
   for (const bool first : {true, false}) {
     for (const node::Event& event : record.effects->events) {
@@ -90,7 +104,7 @@ void Story::observe_events(const StepRecord& record, const Actor& actor, Sentenc
   const Told wanted = style_.every_operation ? Told::all : Told::decisive;
   add(told, refusals_.phrase(record, actor, wanted));
   if (log && actor.raft) add(told, log_line(*actor.raft));
-  add(told, std::move(end), Tone::fault);
+  add(told, notes.failure, Tone::fault);
   for (const node::Halt& halt : record.effects->halt) {
     add(told, fmt::format("halts: {}", halt.reason), Tone::fault);
   }

@@ -17,6 +17,7 @@
 #include "sim/story/folding.hpp"
 #include "sim/story/gathered.hpp"
 #include "sim/story/refusals.hpp"
+#include "sim/world/nodes/sim_node.hpp"
 
 namespace snowflk::sim::story {
 
@@ -42,7 +43,8 @@ class Story {
   void set_every_message(bool told) { every_message_ = told; }
 
  private:
-  void observe_events(const StepRecord& record, const Actor& actor, Sentences& told);
+  void observe_events(const StepRecord& record, const Actor& actor, const StepNotes& notes,
+                      Sentences& told);
   void observe_event(const StepRecord& record, const Actor& actor, const node::Event& event,
                      Sentences& told);
   void observe_append(VirtualTime at, const Actor& actor, const raft::EntriesAppended& appended);

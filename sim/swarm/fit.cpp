@@ -3,27 +3,12 @@
 #include <algorithm>
 
 #include "sim/base/pinned_bounds.hpp"
-#include "sim/base/protocol_options.hpp"
+#include "sim/base/system.hpp"
 #include "sim/base/time/clock.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
 
 namespace snowflk::sim::swarm {
 namespace {
-
-/// "broadcastTime << electionTimeout" (§5.6)
-void fit_timeouts(WorldOptions& options) {
-  NodeTimes& node = options.node;
-  const Duration way = options.network.delay_min + options.network.delay_mean;
-  node.election_timeout_min = std::max(node.election_timeout_min, way * 6);
-  node.election_timeout_max =
-      std::max(node.election_timeout_max, node.election_timeout_min * 3 / 2);
-  node.heartbeat_interval = std::min(node.heartbeat_interval, node.election_timeout_min / 3);
-  if (options.clock.tick == Duration{0}) return;
-  for (Duration* time : {&node.election_timeout_min, &node.election_timeout_max,
-                         &node.heartbeat_interval, &node.park_timeout, &node.request_timeout}) {
-    time->value -= time->value % options.clock.tick.value;
-  }
-}
 
 void fit_storage(WorldOptions& options) {
   NodeTimes& node = options.node;
@@ -59,16 +44,6 @@ void fit_clients(WorldOptions& options) {
   if (options.nodes == 1) options.node.session_bytes_max = kUsualBounds.session_bytes_max;
 }
 
-void fit_protocol(const WorldOptions& before, WorldOptions& options) {
-  // A user's Raft may have these times as constants.
-  options.node.election_timeout_min = before.node.election_timeout_min;
-  options.node.election_timeout_max = before.node.election_timeout_max;
-  options.node.heartbeat_interval = before.node.heartbeat_interval;
-  options.workload.value_bytes = options.workload.edge_ppm = options.workload.empty_ppm = 0;
-  options.network.bytes_per_second = options.faults.rot_nodes_max = 0;
-  options = with_protocol_nodes(options, options.raft);
-}
-
 }  // namespace
 
 void fit_to_model(const WorldOptions& before, WorldOptions& options) {
@@ -87,7 +62,7 @@ void fit_to_model(const WorldOptions& before, WorldOptions& options) {
   const bool drifts_anew = faults.drift_change_every != Duration{0};
   node.lease_drift_ppm =
       std::max(node.lease_drift_ppm, drifts_anew ? u32{kDriftPpmMax} : options.clock.drift_ppm_max);
-  options.protocol ? fit_protocol(before, options) : fit_timeouts(options);
+  options.system->fit_options(before, options);
   // keep_within_bounds() adds the time for comparisons, so it must not find that of the parent.
   if (faults.diverge_every != Duration{0}) options.converge_within = seconds(30);
   Draft draft;

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "core/base/hash.hpp"
-#include "sim/swarm/octaves.hpp"
+#include "sim/base/octaves.hpp"
 
 namespace snowflk::sim::swarm {
 namespace {

@@ -1,7 +1,7 @@
 #include "sim/swarm/scoped.hpp"
 
 #include "core/base/hash.hpp"
-#include "sim/swarm/store_worlds.hpp"
+#include "sim/base/system.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
 
 namespace snowflk::sim::swarm {
@@ -46,7 +46,7 @@ void limit_to(const Scope& scope, WorldOptions& options) {
     options.faults.left_out_max = std::min(options.faults.left_out_max, minority_of(options.nodes));
   }
   if (scope.stage != Stage::everything) limit_to_stage(scope.stage, options);
-  if (const AnyStore* store = store_of(options)) limit_to_claims(store->survives, options);
+  options.system->limit_to_fault_model(options);
 }
 
 }  // namespace snowflk::sim::swarm

@@ -1,4 +1,4 @@
-// Limits a drawn world of protocol nodes to a scope, and to the claims of a user's store.
+// Limits a drawn world to a scope, and to the fault model of its system.
 #pragma once
 
 #include "sim/base/options.hpp"

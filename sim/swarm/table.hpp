@@ -3,7 +3,7 @@
 
 #include <span>
 
-#include "sim/swarm/draft.hpp"
+#include "sim/swarm/subjects/draft.hpp"
 
 namespace snowflk::sim::swarm {
 

@@ -27,12 +27,12 @@ std::string disk_faults_of(const Host& host) {
   return faults;
 }
 
-std::string chores_of(const node::Node& node) {
+std::string chores_of(const NodeActivity& activity) {
   std::vector<std::string_view> chores;
-  if (node.is_snapshotting()) chores.emplace_back("snapshot");
-  if (node.is_merging()) chores.emplace_back("merge");
-  if (node.is_installing()) chores.emplace_back("install");
-  if (node.is_repairing()) chores.emplace_back("repair");
+  if (activity.snapshotting) chores.emplace_back("snapshot");
+  if (activity.merging) chores.emplace_back("merge");
+  if (activity.installing) chores.emplace_back("install");
+  if (activity.repairing) chores.emplace_back("repair");
   return fmt::format("{}", fmt::join(chores, ", "));
 }
 
@@ -43,7 +43,7 @@ NodeScene node_scene(const World& world, NodeId id) {
   scene.standing = story::name_of(story::actor_of(world, id).standing);
   scene.starts = host.starts;
   scene.version = host.version;
-  if (const auto raft = host.node.view()) {
+  if (const auto raft = host.node->view()) {
     scene.term = raft->term;
     scene.vote = raft->vote;
     scene.leader = raft->leader;
@@ -51,18 +51,17 @@ NodeScene node_scene(const World& world, NodeId id) {
     scene.log_last = raft->log->last_index();
     scene.last_term = raft->log->last_term();
     scene.commit = raft->commit;
-    scene.durable = host.node.durable_index();
+    scene.durable = host.node->durable_index();
   }
-  scene.applied = host.node.applied_index();
-  if (host.node.is_whole()) {
-    const raft::Raft* raft = host.node.raft();
-    if (raft != nullptr && raft->configuration_index() != LogIndex{}) {
-      scene.members = text_of(raft->configuration());
-    }
-    scene.refuses = host.node.whole().refusing_reason();
-    scene.snapshot = host.node.whole().store().snapshot();
-    if (host.running) scene.chores = chores_of(host.node.whole());
+  scene.applied = host.node->applied_index();
+  const raft::Raft* raft = host.node->raft();
+  if (raft != nullptr && raft->configuration_index() != LogIndex{}) {
+    scene.members = text_of(raft->configuration());
   }
+  const NodeStatus status = host.node->status();
+  scene.refuses = status.refusal;
+  scene.snapshot = status.snapshot;
+  if (host.running) scene.chores = chores_of(status.activity);
   scene.clock = host.clock.monotonic(world.now());
   scene.deadline = host.running ? host.deadline : kNever;
   scene.drift_ppm = host.clock.drift_ppm();

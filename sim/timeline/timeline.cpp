@@ -4,7 +4,6 @@
 
 #include <fmt/format.h>
 
-#include "sim/base/protocol_options.hpp"
 #include "sim/trace_file/trace_file.hpp"
 
 namespace snowflk::sim::timeline {
@@ -42,7 +41,7 @@ void Timeline::event(const World& world, const StepRecord& record) {
   times_.push_back(record.at);
   SNOWFLK_ASSERT(record.event.value == events());
   if (events() == 1) trace_file::append_event(first_line_, record, world.digest());
-  if (events() != 1 && (events() % events_per_copy_ != 0 || !copies_cheaply(world.options()))) {
+  if (events() != 1 && (events() % events_per_copy_ != 0 || !world.copies_cheaply())) {
     return;
   }
   copies_.push_back(Copy{.event = events(), .by_hand = false, .world = world});
@@ -52,7 +51,7 @@ void Timeline::event(const World& world, const StepRecord& record) {
 
 void Timeline::touched(const World& world) {
   if (events() == 0) return;  // The moment after the first event has a copy of its own.
-  if (!copies_cheaply(world.options())) return;
+  if (!world.copies_cheaply()) return;
   copies_.push_back(Copy{.event = events(), .by_hand = true, .world = world});
 }
 
@@ -81,7 +80,7 @@ std::expected<Moment, std::string> Timeline::at(u64 event) const {
   SNOWFLK_ASSERT(event >= 1);
   SNOWFLK_ASSERT(event <= events());
   if (event == 1) return Moment{.world = copies_.front().world, .line = first_line_};
-  if (!copies_cheaply(copies_.front().world.options())) return from_seed(event);
+  if (!copies_.front().world.copies_cheaply()) return from_seed(event);
   // The last copy before the event. It includes what a script changed before the event.
   const auto after =
       std::ranges::partition_point(copies_, [&](const Copy& copy) { return copy.event < event; });

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "core/node/membership/versions.hpp"
-#include "sim/world/faults/claimed_faults.hpp"
 #include "sim/world/world.hpp"
 
 namespace snowflk::sim {
@@ -11,26 +9,6 @@ namespace {
 
 /// Whether its disk is undamaged.
 bool is_sound(const Host& at) { return at.disk.damages().empty(); }
-
-/// Protocol nodes do not watch their disks. With the rules of Figure 2 alone, a node that is heard
-/// and hears nobody can stop a cluster for good.
-bool must_outlast(const WorldOptions& options, LastingFault fault) {
-  if (fault == LastingFault::disk_full || fault == LastingFault::disk_stalled) {
-    return !options.protocol;
-  }
-  return options.raft == nullptr || fault != LastingFault::deaf;
-}
-
-bool is_spared(const World& world) {
-  if (!world.options().faults.spares_new_cluster) return false;
-  const u16 first = minor_of(world.options().node.minor, first_version(world.options()));
-  const auto uses_it = [&](const Host& at) {
-    return at.node.whole().versions().in_use(at.node.applied_index()) >= first;
-  };
-  const auto founders = world.lives().hosts().first(founders_of(world.options()));
-  return !std::ranges::all_of(founders, &Host::has_started) ||
-         std::ranges::none_of(world.lives().hosts(), uses_it);
-}
 
 void mend_node(World& world, Host& at, const DiskOptions& sound) {
   at.disk.set_options(sound);
@@ -65,23 +43,10 @@ void Healing::begin(World& world) {
   redirect_clients(world);
 }
 
-bool may_be_damaged(const World& world) {
-  if (is_spared(world)) return false;
-  if (world.options().faults.change_every == Duration{0} || world.options().safety_only) {
-    return true;
-  }
-  u32 sound = 0;
-  for (const Host& at : world.lives().hosts()) {
-    sound |= world.faults().may_damage(at.id) ? 0 : set_of(at.id);
-  }
-  return world.is_majority(sound);
-}
-
 // A node with a damaged disk may refuse to take part. So a majority of the other nodes must remain.
-std::vector<LeftOut> draw_left_out(World& world) {
-  if (store_of(world.options()) != nullptr) return draw_down_for_good(world);
+std::vector<LeftOut> draw_minority(World& world, std::initializer_list<LastingFault> exempt) {
   std::vector<LeftOut> drawn;
-  if (world.options().faults.left_out_max == 0 || is_spared(world)) return drawn;
+  if (world.options().faults.left_out_max == 0) return drawn;
   Prng& prng = world.faults().healing_stream();
   const u64 wanted = 1 + prng.below(world.options().faults.left_out_max);
   std::vector<NodeId> order = world.nodes();
@@ -100,7 +65,7 @@ std::vector<LeftOut> draw_left_out(World& world) {
     if (happens(prng, world.options().faults.left_out_stalled_ppm)) {
       fault = LastingFault::disk_stalled;
     }
-    if (!must_outlast(world.options(), fault)) fault = LastingFault::down;
+    if (std::ranges::count(exempt, fault) != 0) fault = LastingFault::down;
     if (drawn.size() == wanted || world.is_left_out(id)) continue;
     const u32 stays = sound & ~(1U << (id.value - 1));
     if (!world.is_majority(stays)) continue;

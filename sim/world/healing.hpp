@@ -34,13 +34,9 @@ class Healing {
   SNOWFLK_STATE(healed_, gave_up_);
 };
 
-/// Whether the cluster could heal after damage to a disk. It could not while it is new
-/// (FaultOptions::spares_new_cluster), or too small to do without the disks that may be damaged.
-bool may_be_damaged(const World& world);
-
 /// Draws which nodes the healing leaves in which fault. A majority of nodes with undamaged disks
-/// always remains. None, if the options say so.
-std::vector<LeftOut> draw_left_out(World& world);
+/// always remains. A node that draws one of the `exempt` faults stays down instead.
+std::vector<LeftOut> draw_minority(World& world, std::initializer_list<LastingFault> exempt);
 /// Puts a node into its fault for good. REQUIRES: it is not left out yet.
 void leave_out(World& world, const LeftOut& left_out);
 /// Tells the clients which nodes they no longer ask, after the members have changed.

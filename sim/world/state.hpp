@@ -20,14 +20,6 @@ Digest digest_of(const Disk& disk);
 /// their number and a hash.
 void append_list(std::string& out, const World& world);
 
-/// Such a list of what follows from the committed log: it is equal on all nodes that have applied
-/// the same entries, however they came by them.
-std::string shared_knowledge(const node::Node& node);
-/// Such a list of what else a node must keep across a power cut. REQUIRES: it is running.
-std::string own_knowledge(const node::Node& node);
-/// How many bytes each part of the node's state takes.
-Sizes sizes_of(const node::Node& node);
-
 /// Whether both worlds reached the same state in the same way. If so, they go on in the same way.
 bool equal(const World& a, const World& b);
 

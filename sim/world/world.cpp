@@ -3,11 +3,8 @@
 #include <algorithm>
 
 #include "core/trace/digest.hpp"
-#include "sim/base/user/store_claims.hpp"
-#include "sim/disk/starting_log.hpp"
-#include "sim/protocol/protocol_node.hpp"
-#include "sim/world/events/dispatch.hpp"
-#include "sim/world/events/effects_digest.hpp"
+#include "sim/world/dispatch.hpp"
+#include "sim/world/effects_digest.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -25,7 +22,7 @@ std::vector<Host> new_hosts(const WorldOptions& options) {
     const Instant origin{static_cast<i64>(random.below(1'000'000'000'000))};
     const Duration wall = random.between(Duration{-offset_max.value}, offset_max);
     hosts.push_back(Host{.id = NodeId{id},
-                         .node = HostedNode{options, NodeId{id}},
+                         .node = Cloned{options.system->make_node(options, NodeId{id})},
                          .clock = Clock{origin, drift, wall, options.clock.synchronized},
                          .disk = Disk{options.seed, NodeId{id}, disk_options(options, NodeId{id})},
                          .entropy = stream_of(options.seed, id, Stream::entropy),
@@ -35,9 +32,7 @@ std::vector<Host> new_hosts(const WorldOptions& options) {
                          .client_backlog = {}});
     const i64 version = id <= options.versions.size() ? options.versions[id - 1] : 0;
     hosts.back().next_version = hosts.back().newest_version = version;
-    if (!options.protocol && id <= options.start.size() && id <= founders_of(options)) {
-      put_files(NodeId{id}, options.start[id - 1], options, hosts.back().disk);
-    }
+    hosts.back().node->prepare_disk(hosts.back().disk, options);
   }
   return hosts;
 }
@@ -48,10 +43,10 @@ World::World(const WorldOptions& options)
     : options_(options),
       schedule_(options.seed),
       lives_(new_hosts(options)),
-      membership_(raft::Configuration{lives_.hosts().front().node.options().voters}),
+      membership_(raft::Configuration{lives_.hosts().front().node->options().voters}),
       links_(options),
       clients_(options),
-      faults_(options.seed, options.nodes, options.faults, options.protocol),
+      faults_(options.seed, options.nodes, options.faults, *options.system),
       aim_(options.seed) {
   schedule_.set_delays(options.clock.tick, options.clock.wake_delay_max);
   for (u32 id = 1; id <= options.nodes; ++id) {
@@ -68,11 +63,16 @@ std::vector<NodeId> World::nodes() const {
   return ids;
 }
 
+const Host& World::recorded_host(NodeId id) const {
+  SNOWFLK_ASSERT(lives_.hosts().front().id == id);
+  return lives_.hosts().front();
+}
+
 NodeId World::leader() const {
   NodeId found;
   Term latest;
   for (const Host& host : lives_.hosts()) {
-    const auto raft = host.running ? host.node.view() : std::nullopt;
+    const auto raft = host.running ? host.node->view() : std::nullopt;
     if (!raft || raft->role != raft::Role::leader) continue;
     if (raft->term <= latest) continue;
     latest = raft->term;
@@ -141,10 +141,7 @@ bool World::take_next(VirtualTime limit, StepRecord& record) {
     record.cause = pending.cause;
     record.at = schedule_.now();
     record.node = NodeId{pending.node};
-    const bool happened = pending.kind == EventKind::recorded
-                              ? replay_.step(*this, pending, buffers_.effects, record)
-                              : dispatch(*this, pending, buffers_, record);
-    if (!happened) return false;
+    if (!dispatch(*this, pending, record)) return false;
   }
   static const node::Effects kNone;
   record.effects = record.stepped ? &buffers_.effects : &kNone;
@@ -162,10 +159,7 @@ void World::add_to_digest(const StepRecord& record) {
   if (!record.bytes.empty()) digest_.add(frame_hash(record.bytes));
   if (!record.stepped) return;
   add_effects(digest_, buffers_.effects);
-  if (store_of(options_) == nullptr) return;
-  for (const UserCall& call : host(record.node).node.protocol()->user()->calls()) {
-    digest_.add(hash64(as_bytes(call.answer), 0));
-  }
+  host(record.node).node->add_to_digest(digest_);
 }
 
 void World::fork(u64 number) {
@@ -184,9 +178,8 @@ void World::report(const Violation& violation) {
 StepView World::view(const StepRecord& record) const {
   SNOWFLK_ASSERT(record.stepped);
   const Host& at = host(record.node);
-  const HostedNode& node = at.node;
+  const SimNode& node = *at.node;
   StepView view;
-  if (node.is_whole()) view.state = &node.whole();
   view.node = record.node;
   view.at = Instant{record.at.value};
   view.event = record.event.value;
@@ -232,10 +225,7 @@ StepView World::view(const StepRecord& record) const {
     if (counts && frame->impossible == Impossible::none) view.heard = record.bytes;
     view.heard_wrong = frame->damaged || frame->foreign;
   }
-  if (options_.raft != nullptr) {
-    const StableStorage& storage = node.protocol()->storage();
-    view.writes_pending = storage.synced_ticket() < storage.ticket();
-  }
+  node.complete_view(view);
   return view;
 }
 

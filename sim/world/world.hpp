@@ -1,8 +1,8 @@
 // A simulated world as one value: nodes with their disks and clocks, the links between them,
 // clients and faults. Each step is one event. Equal options give equal events and digests.
 //
-// The world owns the order of events and their digest. Its parts own the rest, and events/, faults/
-// and script/ act through their public functions. A copy goes on exactly as the original does, so
+// The world owns the order of events and their digest. Its parts own the rest, and events, faults
+// and scripts act through their public functions. A copy goes on exactly as the original does, so
 // copies are all that it takes to fork a run or to go back in time.
 #pragma once
 
@@ -18,11 +18,11 @@
 #include "sim/base/options.hpp"
 #include "sim/base/record.hpp"
 #include "sim/base/step_view.hpp"
+#include "sim/base/system.hpp"
 #include "sim/base/time/schedule.hpp"
 #include "sim/base/violation.hpp"
 #include "sim/clients/clients.hpp"
-#include "sim/world/events/driver.hpp"
-#include "sim/world/events/replay.hpp"
+#include "sim/world/driver.hpp"
 #include "sim/world/healing.hpp"
 #include "sim/world/links/links.hpp"
 #include "sim/world/nodes/lives.hpp"
@@ -32,6 +32,15 @@
 #include "sim/world/plan/ongoing_faults.hpp"
 
 namespace snowflk::sim {
+
+/// Recorded inputs of a real node, which replace the simulated ones.
+struct Replay {
+  /// Handles EventKind::recorded. False: the node has stopped.
+  std::function<bool(World&, const Pending&, StepRecord&)> step;
+  /// If a node's number is above kNodesMax, the world has a host only for the recorded node, and
+  /// these are all nodes that the recording shows, ascending. Otherwise it is empty.
+  std::vector<NodeId> numbers;
+};
 
 class World {
  public:
@@ -43,10 +52,6 @@ class World {
   World& operator=(const World& other);
   World& operator=(World&& other) noexcept;
   ~World();
-  /// The cluster as the journal of one member shows it: that node repeats its steps, and the others
-  /// are down. The error is a sentence.
-  static std::expected<World, std::string> repeating(
-      std::shared_ptr<const journal::Recording> journal);
 
   // ---- Time goes on --------------------------------------------------------------------------
 
@@ -75,21 +80,25 @@ class World {
   // ---- What can be seen ----------------------------------------------------------------------
 
   [[nodiscard]] const WorldOptions& options() const { return options_; }
+  [[nodiscard]] const System& system() const { return *options_.system; }
+  [[nodiscard]] bool copies_cheaply() const { return system().copies_cheaply(options_); }
   [[nodiscard]] VirtualTime now() const { return schedule_.now(); }
   [[nodiscard]] u32 size() const { return options_.nodes; }
   /// The ids of all nodes, ascending.
   [[nodiscard]] std::vector<NodeId> nodes() const;
-  /// As it is, or last was. REQUIRES: 1 <= id <= size(); it is a whole node.
-  [[nodiscard]] const node::Node& node(NodeId id) const { return host(id).node.whole(); }
-  /// The Raft of any kind of node, likewise. Nothing while it takes no part.
-  [[nodiscard]] std::optional<RaftView> raft(NodeId id) const { return host(id).node.view(); }
+  /// The Raft of a node as it is, or last was. Nothing while it takes no part.
+  [[nodiscard]] std::optional<RaftView> raft(NodeId id) const { return host(id).node->view(); }
   [[nodiscard]] bool is_up(NodeId id) const { return host(id).running; }
   [[nodiscard]] bool is_paused(NodeId id) const { return host(id).paused; }
+  /// Whether a stream between the two can come up.
+  [[nodiscard]] bool can_connect(NodeId a, NodeId b) const {
+    return system().uses_streams() && host(a).can_connect(host(b));
+  }
   [[nodiscard]] bool is_left_out(NodeId id) const { return host(id).lasting != LastingFault::none; }
   [[nodiscard]] const Host& host(NodeId id) const {
     return id.value - 1 < size() ? lives_.hosts()[id.value - 1] : recorded_host(id);
   }
-  [[nodiscard]] const JournalReplay& replay() const { return replay_; }
+  [[nodiscard]] const Replay& replay() const { return replay_; }
   /// The leader of the latest term among the nodes that are up; nobody: there is none.
   [[nodiscard]] NodeId leader() const;
   /// The latest configuration that a node has known to be committed.
@@ -138,6 +147,8 @@ class World {
   [[nodiscard]] Clients& clients() { return clients_; }
   [[nodiscard]] const Faults& faults() const { return faults_; }
   [[nodiscard]] Faults& faults() { return faults_; }
+  [[nodiscard]] Replay& replay() { return replay_; }
+  [[nodiscard]] StepBuffers& buffers() { return buffers_; }
   [[nodiscard]] Aim& aim() { return aim_; }
   [[nodiscard]] OngoingFaults& ongoing() { return ongoing_; }
   [[nodiscard]] const Healing& healing() const { return healing_; }
@@ -165,7 +176,7 @@ class World {
   void report(const Violation& violation);
 
  private:
-  /// REQUIRES: it is the only one (JournalReplay::numbers()).
+  /// REQUIRES: it is the only one (Replay::numbers).
   [[nodiscard, gnu::cold]] const Host& recorded_host(NodeId id) const;
   bool take_next(VirtualTime limit, StepRecord& record);
   void add_to_digest(const StepRecord& record);
@@ -185,7 +196,7 @@ class World {
   Digest digest_;
   bool keeps_digest_ = true;
   StepBuffers buffers_;
-  JournalReplay replay_;
+  Replay replay_;
   SNOWFLK_STATE(options_, schedule_, lives_, membership_, links_, clients_, faults_, aim_, ongoing_,
                 healing_, counters_, violation_,
                 SNOWFLK_NOT_STATE(digest_, keeps_digest_, buffers_, replay_));

@@ -11,7 +11,7 @@
 #include <cstdio>
 #include <cstdlib>
 
-#include "sim/base/protocol_options.hpp"
+#include "sim/base/system.hpp"
 #include "sim/check/checks.hpp"
 #include "sim/world/world.hpp"
 #include "tests/bench/bench.hpp"
@@ -37,13 +37,13 @@ Ours ours(bool protocol, u32 clients, Duration think) {
   options.workload.clients = clients;
   options.workload.operations = 1'000'000'000;
   options.workload.think_mean = think;
-  if (protocol) options = sim::with_protocol_nodes(options, nullptr);
+  sim::system_of(nullptr, protocol).adopt(options, nullptr);
   sim::World world{options};
-  sim::Checks checks{options};
+  const auto checks = options.system->make_checks(options);
   const auto run_to = [&](u64 inputs) {
     while (world.counters().inputs < inputs) {
       const auto record = world.step();
-      if (record && record->stepped) checks.observe(world, *record);
+      if (record && record->stepped) checks->observe(world, *record);
     }
   };
   run_to(kEvents / 10);
@@ -52,8 +52,8 @@ Ours ours(bool protocol, u32 clients, Duration think) {
   const double begin = cpu_seconds();
   run_to(from + kEvents);
   const double cpu = cpu_seconds() - begin;
-  if (checks.violation()) {
-    std::fprintf(stderr, "%s\n", checks.violation()->sentence.c_str());
+  if (checks->violation()) {
+    std::fprintf(stderr, "%s\n", checks->violation()->sentence.c_str());
     std::exit(2);
   }
   const auto events = static_cast<double>(world.counters().inputs - from);

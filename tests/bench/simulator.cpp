@@ -12,6 +12,7 @@
 
 #include "sim/check/checks.hpp"
 #include "sim/scenario/run/run.hpp"
+#include "sim/systems/full/node/full_node.hpp"
 #include "sim/world/script/script_controls.hpp"
 #include "tests/bench/bench.hpp"
 #include "tests/bench/peer.hpp"
@@ -156,16 +157,16 @@ WorldOptions long_run() {
 class LongRun {
  public:
   explicit LongRun(const WorldOptions& options)
-      : options_(options), world_(options_), checks_(options_) {}
+      : options_(options), world_(options_), checks_(options_.system->make_checks(options_)) {}
 
   void run_to(u64 inputs) {
     while (world_.counters().inputs < inputs) step();
   }
   void step() {
     const auto record = world_.step();
-    if (record && record->stepped) checks_.observe(world_, *record);
-    if (checks_.violation()) {
-      std::fprintf(stderr, "%s\n", checks_.violation()->sentence.c_str());
+    if (record && record->stepped) checks_->observe(world_, *record);
+    if (checks_->violation()) {
+      std::fprintf(stderr, "%s\n", checks_->violation()->sentence.c_str());
       std::exit(2);
     }
   }
@@ -176,7 +177,7 @@ class LongRun {
     const u64 inputs = world_.counters().inputs;
     sim::ScriptControls{world_}.crash(NodeId{1}, sim::CrashKind::process);
     sim::ScriptControls{world_}.restart(NodeId{1});
-    while (!world_.is_up(NodeId{1}) || world_.node(NodeId{1}).raft() == nullptr) step();
+    while (!world_.is_up(NodeId{1}) || full_node(world_, NodeId{1}).raft() == nullptr) step();
     const auto others = static_cast<double>(world_.counters().inputs - inputs);
     return cpu_seconds() - begin - others * ns_per_event * 1e-9;
   }
@@ -185,7 +186,7 @@ class LongRun {
  private:
   WorldOptions options_;
   sim::World world_;
-  sim::Checks checks_;
+  sim::Cloned<sim::Checks> checks_;
 };
 
 void bench_length() {
@@ -224,7 +225,7 @@ void bench_forks() {
   constexpr u64 kEntries = 1000;
   const auto all_have = [&] {
     for (u32 id = 1; id <= world.size(); ++id) {
-      const raft::Raft* raft = world.node(NodeId{id}).raft();
+      const raft::Raft* raft = full_node(world, NodeId{id}).raft();
       if (raft == nullptr || raft->log().last_index().value < kEntries) return false;
     }
     return true;

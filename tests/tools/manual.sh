@@ -27,7 +27,7 @@ column() {  # column PAGE HEAD N: column N of each table whose first line begins
 quoted() { grep -oP '`[^`]+`' | tr -d '`'; }
 
 # These are the ways in which a check names its property. Another way needs a pattern here, and a
-# new property needs a row in sim/check/property_table.cpp.
+# new property needs a row in sim/base/properties.hpp.
 reported_properties() {
   local before='(property|Differ) =|ViolationKind::\w+,|(costs_time|disturbs)\(view,'
   before+='|wrong_at\(now\(\),|\bwrong(_step)?\('

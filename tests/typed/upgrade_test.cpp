@@ -1,6 +1,7 @@
 // Simulated clusters whose type gets a new version.
 #include "core/typed/typed_service.hpp"
 #include "sim/scenario/run/run.hpp"
+#include "sim/systems/full/node/full_node.hpp"
 #include "sim/world/world.hpp"
 #include "tests/catch.hpp"
 #include "tests/typed/till.hpp"
@@ -23,7 +24,7 @@ class Upgrades final : public scenario::Watcher {
       seen_ = {};
       const scenario::RunResult result = scenario::run(random, seed, this, {});
       if (result.violation) return result.violation->property + ": " + result.violation->sentence;
-      checked += !result.judged.excuse_at(Property{"invariant"}.index);
+      checked += !result.judged.skip_reason_at(Property{"invariant"}.index);
       switched += std::ranges::any_of(seen_, [](const Seen& it) { return it.version == 2; });
     }
     return {};
@@ -32,7 +33,7 @@ class Upgrades final : public scenario::Watcher {
   void event(const World& world, const StepRecord& record) override {
     if (!record.stepped) return;
     const NodeId id = record.node;
-    const node::Node& node = world.node(id);
+    const node::Node& node = full_node(world, id);
     Seen& seen = seen_.at(id.value);
     const u32 version = node.replica().machine().type_version();
     const bool is_older = world.host(id).runs_older_type(world.options());

@@ -9,24 +9,39 @@
 
 #include "core/base/nearest.hpp"
 #include "sim/check/outcomes.hpp"
-#include "sim/check/property_table.hpp"
 #include "sim/scenario/file/key_tables.hpp"
 
 namespace snowflk::tools {
 namespace {
 
+const sim::PropertyRow* find_property(std::string_view name) {
+  const auto* row = std::ranges::find(sim::kProperties, name, &sim::PropertyRow::name);
+  return row == sim::kProperties.end() ? nullptr : row;
+}
+
+/// In the order of the reference.
+std::vector<sim::PropertyRow> listed_properties() {
+  std::vector<sim::PropertyRow> rows;
+  for (const sim::PropertyRow& row : sim::kProperties) {
+    if (row.kind.empty()) continue;
+    rows.insert(std::ranges::find(rows, row.listed_before, &sim::PropertyRow::name), row);
+  }
+  return rows;
+}
+
 std::string property_tables() {
   std::string text;
-  for (const sim::PropertyGroup& group : sim::property_groups()) {
-    if (!text.empty()) text += '\n';
-    text += fmt::format("## {}\n\n", group.title);
-    text += "| property | kind | what must hold |\n| --- | --- | --- |\n";
-    for (const sim::PropertyRow& row : group.rows) {
-      text += fmt::format("| `{}` | {} | {} |\n", row.name, row.kind, row.rule);
+  std::optional<sim::PropertyGroup> group;
+  for (const sim::PropertyRow& row : listed_properties()) {
+    if (std::exchange(group, row.group) != row.group) {
+      if (!text.empty()) text += '\n';
+      text += fmt::format("## {}\n\n", sim::kPropertyGroupTitles[static_cast<u8>(row.group)]);
+      text += "| property | kind | what must hold |\n| --- | --- | --- |\n";
     }
+    text += fmt::format("| `{}` | {} | {} |\n", row.name, row.kind, row.rule);
   }
   text += "\n## Why a property was not judged\n\n| reason | meaning |\n| --- | --- |\n";
-  for (const sim::ExcuseRow& row : sim::excuse_rows()) {
+  for (const sim::SkipReasonRow& row : sim::skip_reason_rows()) {
     text += fmt::format("| `{}` | {} |\n", name_of(row.excuse), row.meaning);
   }
   return text;
@@ -70,24 +85,18 @@ std::string advice_on_parts(const std::string& tables, std::string_view word) {
 
 std::string advice_on_topics(std::string_view word) {
   std::vector<std::string_view> names{"scenario", "checks"};
-  for (const sim::PropertyGroup& group : sim::property_groups()) {
-    for (const sim::PropertyRow& row : group.rows) names.push_back(row.name);
-  }
+  for (const sim::PropertyRow& row : listed_properties()) names.push_back(row.name);
   const auto near = nearest(word, names);
   return near ? fmt::format("The nearest topic of help is \"{}\".", *near)
               : R"(The other topics of help are "scenario" and "checks".)";
 }
 
 std::string property_help(std::string_view name) {
-  // A report counts these parts of properties by themselves.
-  if (name == "history_search") name = "linearizability";
-  if (name == "space_at_rest") name = "rest";
-  for (const sim::PropertyGroup& group : sim::property_groups()) {
-    for (const sim::PropertyRow& row : group.rows) {
-      if (row.name == name) return fmt::format("{} ({}): {}", row.name, row.kind, row.rule);
-    }
+  if (const sim::PropertyRow* row = find_property(name)) {
+    if (row->kind.empty()) return property_help(row->rule);
+    return fmt::format("{} ({}): {}", row->name, row->kind, row->rule);
   }
-  for (const sim::ExcuseRow& row : sim::excuse_rows()) {
+  for (const sim::SkipReasonRow& row : sim::skip_reason_rows()) {
     if (name_of(row.excuse) == name) return fmt::format("{} (not judged): {}", name, row.meaning);
   }
   return {};

@@ -1,7 +1,7 @@
 #include "tools/cli/program.hpp"
 
 #include "core/typed/typed_service.hpp"
-#include "sim/base/protocol_options.hpp"
+#include "sim/base/system.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/host/base/user_code.hpp"
 #include "snowflk/protocol.hpp"

@@ -10,7 +10,7 @@ from . import layouts, messages, pages
 from .sources import Program
 
 FOLDER = Path("docs/reference")
-NOTICE = "<!-- Do not edit: tools/reference writes this page with reference.d/{}.sh. -->"
+NOTICE = "<!-- Do not edit: tools/reference writes this page. -->"
 GENERATORS: dict[str, Callable[[Program], Iterator[str]]] = {
     "CLI": pages.cli,
     "LAYOUTS": layouts.layouts,
@@ -31,7 +31,7 @@ def update(names: list[str], program: Program, check: bool) -> list[str]:
     for name in names:
         file = FOLDER / f"{name}.md"
         try:
-            text = "\n\n".join([NOTICE.format(name), *GENERATORS[name](program)]) + "\n"
+            text = "\n\n".join([NOTICE, *GENERATORS[name](program)]) + "\n"
         except (OSError, LookupError, subprocess.CalledProcessError) as error:
             errors.append(f"cannot generate {file}: {error}")
             continue

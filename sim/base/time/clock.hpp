@@ -10,7 +10,7 @@
 #include "core/base/assert.hpp"
 #include "core/base/state.hpp"
 #include "core/node/api/boundary.hpp"
-#include "sim/base/time/time.hpp"
+#include "sim/base/virtual_time.hpp"
 
 namespace snowflk::sim {
 

@@ -13,7 +13,7 @@
 
 #include "core/base/state.hpp"
 #include "sim/base/random.hpp"
-#include "sim/base/time/time.hpp"
+#include "sim/base/virtual_time.hpp"
 
 namespace snowflk::sim {
 

@@ -13,7 +13,7 @@ void CommittedLog::first_applied(const StepView& view, const node::Applied& appl
   entry.client_events = view.client_events;
   entry.applied_by = view.node;
   entry.applied_at = view.at;
-  if (view.state == nullptr) return;
+  if (view.state == nullptr) return;  // Only full nodes have timestamps and versions.
   entry.time = view.state->store().time_at(applied.index);
   entry.version = view.state->versions().in_use(applied.index);
   if (entries_.size() == 1) bounds_ = view.state->options().bounds;

@@ -5,20 +5,26 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-
-#include "sim/check/storage/refusals.hpp"
-#include "sim/world/faults/tampering.hpp"
+#include "sim/check/convergence/participants.hpp"
+#include "sim/check/convergence/rules.hpp"
 
 namespace snowflk::sim {
 namespace {
 
-bool takes_part(const World& world, NodeId node) {
-  return !refuses(world, node) && !world.is_left_out(node);
+std::string phrase(const DiskDamage& damage) {
+  const bool of_all = damage.kind == DamageKind::wiped || damage.kind == DamageKind::rolled_back ||
+                      damage.kind == DamageKind::dropped;
+  if (of_all) return std::string{phrase_of(damage.kind)};
+  const std::string file = bitcask::file_name(damage.file);
+  if (damage.kind == DamageKind::lost_file) {
+    return fmt::format("{}: {}", file, phrase_of(damage.kind));
+  }
+  return fmt::format("{} at byte {}: {}", file, damage.offset, phrase_of(damage.kind));
 }
 
 /// Whether the node takes part and its log has this entry.
 bool holds(const World& world, NodeId node, LogIndex entry, Term term) {
-  if (!world.is_up(node) || !takes_part(world, node)) return false;
+  if (!world.is_up(node) || !is_able(world, node)) return false;
   const auto raft = world.raft(node);
   return raft && raft->log->contains(entry, term);
 }
@@ -32,19 +38,19 @@ bool is_held(const World& world, LogIndex entry, Term term) {
 }
 
 std::optional<std::string> why_invalid(const Certificate::Refusal& refusal, const World& world) {
-  if (!refuses(world, refusal.node)) return fmt::format("n{} takes part", refusal.node.value);
-  if (refusal.reason != refusal_reason(world, refusal.node)) {
+  if (!rules_of(world).refuses(world, refusal.node)) {
+    return fmt::format("n{} takes part", refusal.node.value);
+  }
+  const RefusalCause cause = rules_of(world).refusal(world, refusal.node);
+  if (refusal.reason != cause.reason) {
     return fmt::format("n{} gives another reason than: {}", refusal.node.value, refusal.reason);
   }
-  // A snapshot can spread a corrupted state, so the outvoted node may be the sound one.
-  const bool is_explained = is_outvoted(world, refusal.node) && any_has_diverged(world);
-  if (refusal.damages.empty() && !is_explained) {
+  if (refusal.damages.empty() && !cause.is_divergence) {
     return fmt::format("n{} refuses, though nothing on its disk was damaged there: {}",
                        refusal.node.value, refusal.reason);
   }
-  const std::vector<DiskDamage> excused = excuses(world, refusal.node);
   for (const DiskDamage& damage : refusal.damages) {
-    if (std::ranges::find(excused, damage) != excused.end()) continue;
+    if (std::ranges::find(cause.damages, damage) != cause.damages.end()) continue;
     return fmt::format("n{} does not refuse because of this damage: {}", refusal.node.value,
                        phrase_damages({&damage, 1}));
   }
@@ -82,6 +88,17 @@ std::string print_nodes(const std::vector<NodeId>& nodes) {
 
 }  // namespace
 
+std::string phrase_damages(std::span<const DiskDamage> damages) {
+  constexpr std::size_t kShown = 3;
+  std::vector<std::string> phrases;
+  for (const DiskDamage& damage : damages.first(std::min(damages.size(), kShown))) {
+    phrases.push_back(phrase(damage));
+  }
+  const std::size_t more = damages.size() - phrases.size();
+  return fmt::format("{}{}", fmt::join(phrases, "; "),
+                     more == 0 ? "" : fmt::format("; and {} more", more));
+}
+
 Certificate certify(const World& world, const CommittedLog& committed) {
   Certificate certificate;
   certificate.nodes = world.size();
@@ -91,9 +108,10 @@ Certificate certify(const World& world, const CommittedLog& committed) {
   }
   for (u32 id = 1; id <= world.size(); ++id) {
     const NodeId node{id};
-    if (refuses(world, node)) {
+    if (rules_of(world).refuses(world, node)) {
+      const RefusalCause cause = rules_of(world).refusal(world, node);
       certificate.refusals.push_back(
-          {.node = node, .reason = refusal_reason(world, node), .damages = excuses(world, node)});
+          {.node = node, .reason = cause.reason, .damages = cause.damages});
     } else if (world.is_left_out(node)) {
       certificate.left_out.push_back({.node = node, .fault = world.host(node).lasting});
     } else if (holds(world, node, certificate.entry, certificate.term)) {
@@ -122,7 +140,7 @@ std::optional<std::string> why_invalid(const Certificate& certificate, const Wor
     const NodeId node = left_out.node;
     if (node <= left_out_before) return fmt::format("n{} is counted twice", node.value);
     left_out_before = node;
-    if (refuses(world, node)) {
+    if (rules_of(world).refuses(world, node)) {
       return fmt::format("n{} refuses, so it does not count as left out", node.value);
     }
     if (!world.is_left_out(node) || world.host(node).lasting != left_out.fault) {

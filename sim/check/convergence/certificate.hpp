@@ -41,6 +41,9 @@ Certificate certify(const World& world, const CommittedLog& committed);
 std::optional<std::string> why_invalid(const Certificate& certificate, const World& world,
                                        const CommittedLog& committed);
 
+/// "seg-0000000000000001.log at byte 4711: a flipped bit; ...", with only the first few of many.
+std::string phrase_damages(std::span<const DiskDamage> damages);
+
 /// In one line.
 std::string print(const Certificate& certificate);
 

@@ -1,13 +1,12 @@
 #include "sim/check/convergence/participants.hpp"
 
 #include <algorithm>
-
-#include "sim/check/storage/refusals.hpp"
+#include "sim/check/convergence/rules.hpp"
 
 namespace snowflk::sim {
 
 bool is_able(const World& world, NodeId node) {
-  return !refuses(world, node) && !world.is_left_out(node);
+  return !rules_of(world).refuses(world, node) && !world.is_left_out(node);
 }
 
 bool is_in_core(const World& world, NodeId node) {

@@ -8,6 +8,7 @@
 #include "core/base/quantity.hpp"
 #include "sim/check/convergence/answered_reads.hpp"
 #include "sim/check/convergence/participants.hpp"
+#include "sim/check/convergence/rules.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -17,19 +18,8 @@ bool all_follow(const World& world, NodeId leader) {
     if (!is_in_core(world, node)) return true;
     const auto raft = world.raft(node);
     if (!raft || leader.nobody() || raft->leader != leader) return false;
-    // A node may notice late that its leader has lost its power. The leader, which has started
-    // again, ignores it until it has introduced itself on a new stream.
-    return world.options().protocol || !world.node(leader).options().introduces || node == leader ||
-           world.links().streams().stands(node, leader);
+    return node == leader || rules_of(world).is_known_to_leader(world, node, leader);
   });
-}
-
-/// A sum that changes when a node starts again, as after a repair.
-u64 incarnations(const World& world) {
-  if (!world.options().node.repairs) return 0;
-  u64 sum = 0;
-  for (const NodeId node : world.nodes()) sum += world.node(node).incarnation().value;
-  return sum;
 }
 
 Violation not_serving(std::string sentence) {
@@ -43,7 +33,7 @@ ReadRound::ReadRound(const World& world)
       core_leads_(!world.leader().nobody() && is_in_core(world, world.leader())),
       followed_(all_follow(world, world.leader())),
       term_(leading_term(world)),
-      incarnations_(incarnations(world)) {}
+      incarnations_(rules_of(world).repair_count(world)) {}
 
 Finding ReadRound::judge(const World& world) const {
   if (world.options().safety_only || !core_leads_ || core_size(world) != core_) return std::nullopt;
@@ -54,7 +44,8 @@ Finding ReadRound::judge(const World& world) const {
 }
 
 bool ReadRound::was_disturbed(const World& world) const {
-  return !followed_ || leading_term(world) != term_ || incarnations(world) != incarnations_;
+  return !followed_ || leading_term(world) != term_ ||
+         rules_of(world).repair_count(world) != incarnations_;
 }
 
 Finding judge_failed_write(const World& world, NodeId node, VirtualTime limit) {

@@ -5,21 +5,11 @@
 
 #include <fmt/format.h>
 
-#include "core/node/audit/comparison.hpp"
-#include "core/node/membership/member_directories.hpp"
 #include "sim/check/convergence/participants.hpp"
-#include "sim/world/faults/tampering.hpp"
+#include "sim/check/convergence/rules.hpp"
 
 namespace snowflk::sim {
 namespace {
-
-/// Whether the node was removed, runs, and can be told so, but does not know it.
-bool misses_its_removal(const World& world, NodeId node) {
-  if (world.members().has(node) || !is_able(world, node) || !world.is_up(node)) return false;
-  const node::Node& former = world.node(node);
-  return former.phase() == node::Phase::running && !former.directories().is_removed() &&
-         former.options().introduces && former.options().version >= raft::kWholeRaftSince;
-}
 
 /// What `node` lacks that the leader has, in a sentence; empty: nothing.
 std::string behind(const World& world, NodeId node, const RaftView& leader) {
@@ -42,9 +32,9 @@ std::string behind(const World& world, NodeId node, const RaftView& leader) {
     return fmt::format("n{} has committed up to {}, its log ends at {}", node.value,
                        raft->commit.value, raft->log->last_index().value);
   }
-  if (world.host(node).node.applied_index() != raft->commit) {
+  if (world.host(node).node->applied_index() != raft->commit) {
     return fmt::format("n{} has applied up to {} of {}", node.value,
-                       world.host(node).node.applied_index().value, raft->commit.value);
+                       world.host(node).node->applied_index().value, raft->commit.value);
   }
   return {};
 }
@@ -55,54 +45,6 @@ bool can_lead(const World& world, NodeId leader) {
   const LastingFault lasting = world.host(leader).lasting;
   return lasting == LastingFault::none || lasting == LastingFault::disk_full ||
          lasting == LastingFault::disk_stalled;
-}
-
-/// Whether nothing keeps `leader` from repairing the node.
-bool is_due_for_repair(const World& world, NodeId node, NodeId leader) {
-  const Host& host = world.host(node);
-  if (!host.node.is_whole() || !world.members().has(node)) return false;
-  if (!host.node.whole().is_repairing() || host.misled || world.is_left_out(node)) return false;
-  if (world.is_left_out(leader) || !world.node(leader).can_compact()) return false;
-  return !host.node.whole().directories().refuses(leader) &&
-         !world.node(leader).directories().refuses(node);
-}
-
-/// A node with a damaged value cannot compare its state. The only member has no need to.
-bool abstains(const World& world, NodeId node) {
-  if (world.members().ids().size() == 1) return false;
-  return world.host(node).disk.was_harmed() && world.node(node).comparison().has_abstained();
-}
-
-/// A node that refuses its directory has no state, and neither has a wiped node that stays down.
-bool has_majority(const World& world, Planted state) {
-  return world.members().holds_for_majority([&](NodeId node) {
-    const Host& host = world.host(node);
-    if (host.given_up || abstains(world, node)) return false;
-    return (world.is_up(node) || !host.wiped) && planted_in(host) == state;
-  });
-}
-
-/// A missing key shows in the hash of every slice. The dispute stays on the first of them, so it
-/// can hide that the nodes with the key have different values.
-bool seems_to_have_majority(const World& world, NodeId node) {
-  const auto has_key = [&](NodeId id) { return planted_in(world.host(id)) != Planted::absent; };
-  return has_key(node) && world.members().holds_for_majority(has_key);
-}
-
-/// What is wrong with the state of `node`, in a sentence; empty: nothing.
-std::string state_apart(const World& world, NodeId node, NodeId leader) {
-  if (world.options().protocol) return {};
-  if (is_split(world)) {
-    const node::Comparison& compared = world.node(node).comparison();
-    if (compared.is_in_doubt()) return {};
-    if (compared.is_disputed() && seems_to_have_majority(world, node)) return {};
-    return fmt::format("no state has a majority, but n{} does not say so", node.value);
-  }
-  if (planted_in(world.host(node)) == planted_in(world.host(leader))) return {};
-  // The scrub, which would find that damage, waits for all members.
-  const bool scrubs = core_size(world) == world.member_ids().size();
-  if (!scrubs && abstains(world, has_rare_state(world, leader) ? leader : node)) return {};
-  return fmt::format("n{} and the leader have different states", node.value);
 }
 
 /// A former leader may have filled a narrow link for seconds. Its questions wait behind that.
@@ -122,19 +64,17 @@ std::string unrest_of_nodes(const World& world) {
   if (!world.members().votes(leader)) {
     return fmt::format("n{} leads, and is no voter", leader.value);
   }
-  if (const raft::Raft* raft = world.host(leader).node.raft()) {
+  if (const raft::Raft* raft = world.host(leader).node->raft()) {
     if (raft->is_changing()) return "a change of the members is under way";
     if (!raft->transferee().nobody()) return "the leader hands over";
   }
+  const ConvergenceRules& rules = rules_of(world);
   const RaftView leading = *world.raft(leader);
   for (u32 id = 1; id <= world.size(); ++id) {
-    if (misses_its_removal(world, NodeId{id})) {
-      return fmt::format("n{} does not know of its removal", id);
-    }
-    if (is_due_for_repair(world, NodeId{id}, leader)) return fmt::format("n{} is not repaired", id);
+    if (auto why = rules.pending_work(world, NodeId{id}, leader); !why.empty()) return why;
     if (!is_in_core(world, NodeId{id})) continue;
     if (auto why = behind(world, NodeId{id}, leading); !why.empty()) return why;
-    if (auto why = state_apart(world, NodeId{id}, leader); !why.empty()) return why;
+    if (auto why = rules.state_difference(world, NodeId{id}, leader); !why.empty()) return why;
     if (has_backlog(world, NodeId{id}, leader)) return fmt::format("the link of n{} is full", id);
   }
   return {};
@@ -144,16 +84,6 @@ std::string unrest(const World& world) {
   std::string why = unrest_of_nodes(world);
   if (why.empty() && !world.clients().done()) why = "clients still wait for answers";
   return why;
-}
-
-bool has_rare_state(const World& world, NodeId node) {
-  return !has_majority(world, planted_in(world.host(node)));
-}
-
-bool is_split(const World& world) {
-  constexpr std::array kStates{Planted::right, Planted::wrong, Planted::absent};
-  return any_has_diverged(world) &&
-         std::ranges::none_of(kStates, [&](Planted state) { return has_majority(world, state); });
 }
 
 }  // namespace snowflk::sim

@@ -2,18 +2,8 @@
 
 #include <utility>
 
-#include "core/node/node.hpp"
-
 namespace snowflk::sim {
 namespace {
-
-/// With small bounds, a snapshot and a merge take many steps to go through all keys.
-u64 steps_for_all_keys(const node::Node* node) {
-  if (node == nullptr || node->raft() == nullptr) return 0;
-  const bitcask::Keydir& keys = node->replica().records().keydir();
-  const NodeBounds& bounds = node->options().bounds;
-  return 4 * (keys.size() / bounds.moves_per_step_max + keys.tables() / bounds.tables_per_step_max);
-}
 
 Violation spins(const StepView& view, const std::string& how) {
   return Violation{
@@ -40,18 +30,14 @@ Finding SpinningNode::observe(const StepView& view) {
   for_each_event(
       view, Overloaded{[&](const node::FilesMerged&) { activity.wakes = 0; }, [](const auto&) {}});
   if (!view.woken_in_vain) return std::nullopt;
-  // So does each smaller merge that is tried when the disk has refused the file of a larger one.
-  if (view.state != nullptr && view.state->raft() != nullptr) {
-    const u64 next_file = view.state->store().next_number();
-    if (std::exchange(activity.next_file, next_file) != next_file) activity.wakes = 0;
-  }
+  if (view.task && std::exchange(activity.task, *view.task) != *view.task) activity.wakes = 0;
   if (view.at - activity.window > kWindow || activity.applied != view.applied) {
     activity.window = view.at;
     activity.applied = view.applied;
     activity.wakes = 0;
   }
   activity.wakes += 1;
-  if (activity.wakes <= kWakesMax + steps_for_all_keys(view.state)) return std::nullopt;
+  if (activity.wakes <= kWakesMax + view.task_steps) return std::nullopt;
   return spins(view, "was woken " + std::to_string(activity.wakes) +
                          " times in 10 ms, applied nothing, and each time asked for a deadline "
                          "that had already passed");

@@ -30,7 +30,7 @@ class SpinningNode {
     Instant window;  // when it began
     u64 wakes = 0;   // since then, without anything applied
     LogIndex applied;
-    u64 next_file = 0;
+    u64 task = 0;
   };
   std::vector<Activity> nodes_;  // by id - 1
 };

@@ -9,7 +9,7 @@ Finding ElectionSafety::observe(const StepView& view) {
   for_each_event(
       view, Overloaded{
                 [&](const raft::BecameLeader& elected) {
-                  view.judges("election_safety");
+                  view.note_checked("election_safety");
                   const auto [at, first] =
                       leaders_.try_emplace(elected.term, Elected{.node = view.node, .at = view.at});
                   if (first || finding) return;

@@ -36,7 +36,7 @@ Finding LeaderAppendOnly::observe(const StepView& view) {
                        });
   const auto leads = leading_.find(view.node);
   if (leads == leading_.end() || view.log == nullptr) return finding;
-  view.judges("leader_append_only");
+  view.note_checked("leader_append_only");
   if (!finding) finding = check_log(view, leads->second);
   leads->second.last_index = view.log->last_index();
   leads->second.last_term = view.log->last_term();

@@ -35,7 +35,7 @@ Finding LeaderCompleteness::elected(const StepView& view, Term term) const {
   if (view.log == nullptr) return std::nullopt;
   for (const auto& [in_term, last] : last_committed_) {
     if (in_term >= term) break;
-    view.judges("leader_completeness");
+    view.note_checked("leader_completeness");
     if (view.log->contains(last.index, last.term)) continue;
     return Violation{.property = "leader_completeness",
                      .kind = ViolationKind::safety,

@@ -29,7 +29,7 @@ Finding LogMatching::observe(const StepView& view) {
                  Overloaded{
                      [&](const raft::EntriesAppended& some) {
                        if (!has_log || some.count == 0) return;
-                       view.judges("log_matching");
+                       view.note_checked("log_matching");
                        keep_first(appended(view, some.first, some.first + (some.count - 1)));
                      },
                      [&](const node::Started& started) {

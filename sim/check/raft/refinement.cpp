@@ -416,7 +416,7 @@ Finding Refinement::observe(const StepView& view, ActionListener* listener) {
   // The node is booting, or this step was its last. Then its changes are not durable, and no
   // message mentions them.
   if (view.log == nullptr) return std::nullopt;
-  view.judges("refinement");
+  view.note_checked("refinement");
   // Only the log of one Raft counts its changes reliably.
   bool log_changed = std::exchange(node.log_changes, view.log->changes()) != view.log->changes() ||
                      events.started || view.raft == nullptr;

@@ -4,8 +4,8 @@
 #include <cstring>
 #include <utility>
 
+#include "sim/base/user/node_failure.hpp"
 #include "sim/host/base/escape.hpp"
-#include "sim/protocol/node_failure.hpp"
 
 namespace snowflk::tools {
 namespace {

@@ -2,11 +2,13 @@
 
 #include <fmt/format.h>
 
-#include "sim/base/user/store_claims.hpp"
+#include "sim/base/properties.hpp"
+#include "sim/base/system.hpp"
 #include "sim/base/violation.hpp"
 #include "sim/check/raft/paper_rules.hpp"
 #include "sim/swarm/swarm.hpp"
 #include "snowflk/protocol.hpp"
+#include "snowflk/store_node.hpp"
 
 namespace snowflk::tools {
 
@@ -19,14 +21,16 @@ bool Target::provides(Needs needs) const {
   return needs != Needs::store || user_type() == nullptr;
 }
 
-bool Target::exposes_raft_state() const { return sim::store_of(protocol) == nullptr; }
+bool Target::exposes_raft_state() const {
+  return sim::system_of(protocol).has_properties(sim::PropertyFamily::raft);
+}
 
 const std::vector<std::string>* Target::declared_states() const {
   return exposes_raft_state() ? nullptr : &protocol->store->states;
 }
 
 sim::Mode Target::swarm_mode(sim::Mode requested) const {
-  return provides(Needs::our_raft) ? requested : sim::Mode::protocol;
+  return sim::system_of(protocol).fixed_mode().value_or(requested);
 }
 
 std::string Target::scope_error(const sim::Scope& scope, bool has_protocol_nodes) const {

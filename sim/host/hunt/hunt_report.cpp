@@ -5,12 +5,12 @@
 #include <fmt/format.h>
 
 #include "core/trace/json.hpp"
+#include "sim/base/user/node_failure.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/host/run/run_report.hpp"
 #include "sim/host/run/scope.hpp"
 #include "sim/host/shrink/shrink_run.hpp"
 #include "sim/host/shrink/watched_effort.hpp"
-#include "sim/protocol/node_failure.hpp"
 #include "sim/search/shrink_script.hpp"
 
 namespace snowflk::tools {

@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 
 #include "sim/base/text/printable.hpp"
+#include "sim/base/user/node_failure.hpp"
 #include "sim/host/node/store_program.hpp"
 #include "sim/host/run/run_report.hpp"
-#include "sim/protocol/node_failure.hpp"
 
 namespace snowflk::tools::program {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "core/kv/command.hpp"
 #include "sim/host/node/node_program.hpp"
-#include "sim/protocol/registers.hpp"
+#include "sim/systems/light/registers.hpp"
 
 namespace snowflk::tools::program {
 namespace {

@@ -4,13 +4,13 @@
 
 #include <fmt/format.h>
 
-#include "sim/base/protocol_options.hpp"
+#include "sim/base/system.hpp"
 #include "sim/base/text/printable.hpp"
+#include "sim/base/user/node_failure.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/host/base/user_code.hpp"
 #include "sim/host/node/node_program.hpp"
 #include "sim/host/node/raft_program.hpp"
-#include "sim/protocol/node_failure.hpp"
 #include "sim/scenario/syntax/quantity.hpp"
 
 namespace snowflk::tools {

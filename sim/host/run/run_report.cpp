@@ -7,11 +7,11 @@
 #include "core/trace/json.hpp"
 #include "sim/base/random.hpp"
 #include "sim/base/text/printable.hpp"
+#include "sim/base/user/node_failure.hpp"
 #include "sim/host/base/build_id.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/host/base/program_id.hpp"
 #include "sim/host/run/scope.hpp"
-#include "sim/protocol/node_failure.hpp"
 #include "sim/scenario/run/twice.hpp"
 
 namespace snowflk::tools {
@@ -251,7 +251,7 @@ std::string json_object(const Loaded& loaded, const Finished& run) {
   json.key("properties").begin_object();
   const sim::Outcomes outcomes = outcomes_of(loaded, run);
   for (std::size_t at = 0; at < outcomes.size(); ++at) {
-    json.member(sim::kJudgedNames[at], outcomes[at]);
+    json.member(sim::kCountedProperties[at]->name, outcomes[at]);
   }
   json.end_object();
   json.end_object();

@@ -2,10 +2,10 @@
 
 #include <chrono>
 
+#include "sim/base/user/node_failure.hpp"
 #include "sim/host/base/current_run.hpp"
 #include "sim/host/base/fatal_call.hpp"
 #include "sim/host/base/user_code.hpp"
-#include "sim/protocol/node_failure.hpp"
 
 namespace snowflk::tools {
 

@@ -35,7 +35,7 @@ OrExit<Loaded> with_scope(OrExit<Loaded> loaded, const sim::Scope& scope) {
         refuse(fmt::format("--nodes: {} has {} nodes", loaded->name, scenario.nodes)));
   }
   std::string added;
-  for (const auto& [key, value] : sim::scenario::scope_members(scope, scenario.raft)) {
+  for (const auto& [key, value] : sim::scenario::scope_members(scope, scenario.user_code)) {
     const sim::scenario::Value* own = scenario.file.find(key);
     if (value.empty() || (own != nullptr && (key == "program" || json_of(*own) == value))) continue;
     if (own != nullptr) {

@@ -4,10 +4,10 @@
 
 #include <fmt/format.h>
 
+#include "sim/base/user/node_failure.hpp"
 #include "sim/host/base/user_code.hpp"
 #include "sim/host/run/pack.hpp"
 #include "sim/host/search/progress.hpp"
-#include "sim/protocol/node_failure.hpp"
 #include "sim/scenario/run/twice.hpp"
 #include "sim/scenario/syntax/quantity.hpp"
 

@@ -26,7 +26,7 @@ using sim::search::Shrunk;
 /// run can be recorded, the result is that world, and is not `recorded`.
 Recording recorded(const FailedRun& failed, const Failure& failure, u64 runs_max, Effort& effort) {
   const auto& scenario = failed.loaded.scenario;
-  const std::size_t long_schedule = scenario.mode == sim::Mode::protocol ? 300 : 1'500;  // steps
+  const std::size_t long_schedule = scenario.system().tuning().long_schedule;
   const sim::WorldOptions drawn = sim::scenario::run_options(scenario, failed.seed);
   if (auto before = sim::search::recorded_before(scenario, drawn, failure, effort)) {
     return *std::move(before);

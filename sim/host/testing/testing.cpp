@@ -9,7 +9,7 @@
 
 #include "core/typed/typed_service.hpp"
 #include "real/node/running_nodes.hpp"
-#include "sim/base/protocol_options.hpp"
+#include "sim/base/system.hpp"
 #include "sim/host/base/files.hpp"
 #include "sim/host/testing/apart.hpp"
 #include "sim/host/testing/frameworks.hpp"
@@ -55,8 +55,9 @@ std::string world_for(const Target& target, const std::string& text) {
   if (sim::scenario::parse(text, *target.service, target.protocol)) return text;
   const auto whole = sim::scenario::parse(text);
   if (!whole || whole->swarm) return text;
-  const sim::WorldOptions options = sim::scenario::run_options(*whole, whole->seed);
-  return sim::scenario::write_world(*whole, sim::with_protocol_nodes(options, target.protocol));
+  sim::WorldOptions options = sim::scenario::run_options(*whole, whole->seed);
+  sim::system_of(target.protocol).adopt(options, target.protocol);
+  return sim::scenario::write_world(*whole, options);
 }
 
 /// Writes the scenario and the page, and replaces the name in `scenario_file` by their paths.

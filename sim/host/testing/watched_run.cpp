@@ -33,7 +33,7 @@ class HostLog final : public RunView::Log {
   }
 
  private:
-  [[nodiscard]] const raft::Log& log() const { return *host_->node.view()->log; }
+  [[nodiscard]] const raft::Log& log() const { return *host_->node->view()->log; }
   const sim::World* world_ = nullptr;
   const sim::Host* host_ = nullptr;
 };
@@ -49,19 +49,18 @@ RunView::Role role_in_view(raft::Role role) {
 }
 
 RunView::Node node_in_view(const sim::World& world, const sim::Host& host, HostLog& log) {
-  const auto raft = host.running ? host.node.view() : std::nullopt;
+  const auto raft = host.running ? host.node->view() : std::nullopt;
   log.show(world, !raft ? nullptr : &host);
   if (!raft) return {.id = host.id.value, .log = &log};
-  return {
-      .id = host.id.value,
-      .role = role_in_view(raft->role),
-      .term = raft->term.value,
-      .vote = raft->vote.value,
-      .commit_index = raft->commit.value,
-      .applied_index = host.node.applied_index().value,
-      .state_digest = host.node.state_digest(),
-      .log = &log,
-      .machine = host.node.is_whole() ? host.node.whole().replica().machine().typed() : nullptr};
+  return {.id = host.id.value,
+          .role = role_in_view(raft->role),
+          .term = raft->term.value,
+          .vote = raft->vote.value,
+          .commit_index = raft->commit.value,
+          .applied_index = host.node->applied_index().value,
+          .state_digest = host.node->state_digest(),
+          .log = &log,
+          .machine = host.node->typed_state()};
 }
 
 class PropertyWatcher final : public sim::scenario::Watcher {

@@ -43,16 +43,15 @@ bool is_making_files(const World& world, NodeId id) {
 /// Adds the phases of one node. `committed`: the leader's commit index.
 void add_phases(const World& world, NodeId id, LogIndex committed, Phases& phases) {
   if (!world.is_up(id)) return;
-  const HostedNode& node = world.host(id).node;
+  const SimNode& node = *world.host(id).node;
   if (node.phase() == node::Phase::booting) set(phases, LedgerPhase::recovery);
   if (!world.host(id).disk.tasks(bitcask::Lane::log).empty()) set(phases, LedgerPhase::durability);
   if (is_making_files(world, id)) set(phases, LedgerPhase::rotation);
-  if (node.is_whole()) {
-    if (node.whole().is_snapshotting()) set(phases, LedgerPhase::snapshot);
-    if (node.whole().is_merging()) set(phases, LedgerPhase::merge);
-    if (node.whole().is_installing()) set(phases, LedgerPhase::install);
-    if (node.whole().is_repairing()) set(phases, LedgerPhase::repair);
-  }
+  const NodeActivity activity = node.activity();
+  if (activity.snapshotting) set(phases, LedgerPhase::snapshot);
+  if (activity.merging) set(phases, LedgerPhase::merge);
+  if (activity.installing) set(phases, LedgerPhase::install);
+  if (activity.repairing) set(phases, LedgerPhase::repair);
   const auto raft = node.view();
   if (!raft) return;
   const raft::Role role = raft->role;

@@ -4,15 +4,14 @@
 #include <type_traits>
 
 #include "core/base/assert.hpp"
-#include "sim/base/protocol_options.hpp"
 #include "sim/base/releases.hpp"
+#include "sim/base/system.hpp"
 #include "sim/scenario/file/defaults.hpp"
 #include "sim/scenario/file/forms.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/scenario/syntax/quantity.hpp"
 #include "sim/scenario/syntax/reference.hpp"
 #include "sim/swarm/scoped.hpp"
-#include "sim/swarm/store_worlds.hpp"
 #include "sim/swarm/swarm.hpp"
 
 namespace snowflk::sim::scenario {
@@ -177,7 +176,7 @@ WorldOptions quiet_options(const Scenario& scenario) {
 
 WorldOptions drawn_options(const Scenario& scenario, u64 seed) {
   WorldOptions options = swarm_options(seed, scenario.generator, scenario.mode, *scenario.type);
-  if (store_of(scenario.raft) != nullptr) options = swarm::drawn_for_store(options, *scenario.raft);
+  scenario.system().adapt_drawn(options, scenario.user_code);
   swarm::limit_to(scenario.scope, options);
   if (const u32 form = form_of(scenario); form > 1) {
     const u32 least = node_defaults(form).minor;
@@ -191,7 +190,7 @@ WorldOptions options_of(const Scenario& scenario, WorldOptions base) {
   const Value& file = scenario.file;
   if (!scenario.swarm || has_any(file, {"nodes", "start"})) base.nodes = scenario.nodes;
   if (names_nodes(scenario)) base.nodes = std::max(base.nodes, scenario.nodes);
-  if (scenario.mode == Mode::protocol) base = with_protocol_nodes(base, scenario.raft);
+  scenario.system().adopt(base, scenario.user_code);
   base.type = scenario.type;
   base.scope = scenario.scope;
   base.start = scenario.start;

@@ -12,7 +12,6 @@
 #include "sim/scenario/file/forms.hpp"
 #include "sim/scenario/file/parse_start.hpp"
 #include "sim/scenario/file/parse_step.hpp"
-#include "sim/scenario/file/protocol_limits.hpp"
 #include "sim/scenario/file/scope_keys.hpp"
 #include "sim/scenario/syntax/padded.hpp"
 #include "sim/scenario/syntax/reference.hpp"
@@ -84,17 +83,35 @@ void add_head(const Value& file, Scenario& scenario) {
   add_versions(file, scenario);
 }
 
+/// The first step or expectation that the system under test does not support.
+std::optional<ParseError> unsupported_part(const Scenario& scenario) {
+  const System& system = scenario.system();
+  std::optional<ParseError> first;
+  const auto keep = [&](const auto& part, const std::string& why) {
+    if (first || why.empty()) return;
+    first = ParseError{.line = part.line, .path = part.path, .text = why};
+  };
+  for (const Step& step : scenario.compacted) keep(step, system.unsupported_key("snapshot"));
+  for (const Step& step : scenario.script) {
+    keep(step, system.unsupported_step(step, scenario.user_code));
+    for (const Claim& claim : step.claims()) keep(claim, system.unsupported_claim(claim));
+  }
+  for (const Claim& claim : scenario.expect) keep(claim, system.unsupported_claim(claim));
+  return first;
+}
+
 /// Checks that "swarm", "mode" and "generator" fit together.
 std::optional<ParseError> wrong_draw(const Value& file, const Scenario& scenario) {
-  if (scenario.raft != nullptr && scenario.mode != Mode::protocol) {
+  const std::optional<Mode> fixed = scenario.system().fixed_mode();
+  if (fixed && scenario.mode != *fixed) {
     return ParseError{.line = file.find("mode")->line,
                       .path = "$.mode",
-                      .text = scenario.raft->name + " runs only in the mode \"protocol\""};
+                      .text = scenario.user_code->name + " runs only in the mode \"protocol\""};
   }
   for (const std::string_view key : {"mode", "generator"}) {
     const Value* value = file.find(key);
     if (value == nullptr || scenario.swarm) continue;
-    if (key == "mode" && scenario.mode == Mode::protocol) continue;
+    if (key == "mode" && fixed) continue;
     return ParseError{.line = value->line,
                       .path = fmt::format("$.{}", key),
                       .text = fmt::format("\"{}\" needs \"swarm\": true", key)};
@@ -160,8 +177,8 @@ ParseError wrong_together(const Scenario& scenario, const WorldOptions& options,
   const auto wrong_alone = [&](auto group) {
     WorldOptions alone;
     alone.nodes = options.nodes;
-    alone.protocol = options.protocol;
-    alone.raft = options.raft;
+    alone.system = options.system;
+    alone.user_code = options.user_code;
     alone.*group = options.*group;
     return invalid(alone).has_value();
   };
@@ -197,15 +214,16 @@ std::optional<ParseError> wrong_compaction(const Scenario& scenario, const World
 }  // namespace
 
 std::expected<Scenario, ParseError> parse(std::string_view bytes, const machine::Type& type,
-                                          const AnyProtocol* raft) {
+                                          const AnyProtocol* user_code) {
   auto file = parse_json(bytes);
   if (!file) return std::unexpected(file.error());
   if (auto wrong = expand_padded(*file)) return std::unexpected(*wrong);
   Names names;
   Scenario scenario;
   scenario.type = names.type = &type;
-  scenario.raft = names.raft = raft;
-  if (raft != nullptr) scenario.mode = Mode::protocol;
+  scenario.user_code = user_code;
+  scenario.mode = scenario.system().fixed_mode().value_or(scenario.mode);
+  names.own_messages = scenario.system().own_messages(user_code);
   if (auto wrong = check_head(*file, names)) return std::unexpected(*wrong);
   add_head(*file, scenario);
   if (auto wrong = add_scope(*file, scenario)) return std::unexpected(*wrong);
@@ -223,9 +241,7 @@ std::expected<Scenario, ParseError> parse(std::string_view bytes, const machine:
   scenario.deviations = *std::move(deviations);
   if (auto wrong = add_script(*file, names, scenario)) return std::unexpected(*wrong);
   if (auto wrong = add_expect(*file, names, scenario)) return std::unexpected(*wrong);
-  if (auto wrong = scenario.mode == Mode::protocol ? beyond_protocol(scenario) : std::nullopt) {
-    return std::unexpected(*wrong);
-  }
+  if (auto wrong = unsupported_part(scenario)) return std::unexpected(*wrong);
   scenario.file = *std::move(file);
   scenario.hash = hash64(as_bytes(bytes), kHashKey);
   const WorldOptions options = options_of(scenario, quiet_options(scenario));

@@ -15,7 +15,7 @@ std::optional<ParseError> add_scope(const Value& file, Scenario& scenario) {
     return ParseError{
         .line = file.find(key)->line, .path = fmt::format("$.{}", key), .text = std::move(text)};
   };
-  if (file.find("program") != nullptr && scenario.raft == nullptr) {
+  if (file.find("program") != nullptr && scenario.user_code == nullptr) {
     constexpr std::size_t kShownBytes = 300;
     return wrong_key("program",
                      fmt::format("it tests the program `{}`, and a file starts no program: "
@@ -23,9 +23,8 @@ std::optional<ParseError> add_scope(const Value& file, Scenario& scenario) {
                                  printable(text_member(file, "program"), kShownBytes)));
   }
   for (const std::string_view key : {"nodes_min", "nodes_max", "stage", "waive"}) {
-    if (file.find(key) == nullptr || scenario.raft != nullptr) continue;
-    if (!key.starts_with("nodes")) return wrong_key(key, "this key needs a Raft of yours");
-    if (scenario.mode != Mode::protocol) return wrong_key(key, "this key needs protocol nodes");
+    const std::string why = scenario.system().unsupported_key(key);
+    if (file.find(key) != nullptr && !why.empty()) return wrong_key(key, why);
   }
   Scope& scope = scenario.scope;
   if (const Value* least = file.find("nodes_min")) {
@@ -47,10 +46,11 @@ std::optional<ParseError> add_scope(const Value& file, Scenario& scenario) {
 }
 
 std::vector<std::pair<std::string_view, std::string>> scope_members(const Scope& scope,
-                                                                    const AnyProtocol* raft) {
+                                                                    const AnyProtocol* user_code) {
   const Scope all;
   const std::string_view stage = kStageWords[static_cast<std::size_t>(scope.stage)];
-  return {{"program", raft == nullptr || raft->command.empty() ? "" : json_text(raft->command)},
+  return {{"program",
+           user_code == nullptr || user_code->command.empty() ? "" : json_text(user_code->command)},
           {"nodes_min", scope.nodes_min == all.nodes_min ? "" : std::to_string(scope.nodes_min)},
           {"nodes_max", scope.nodes_max == all.nodes_max ? "" : std::to_string(scope.nodes_max)},
           {"stage", scope.stage == all.stage ? "" : json_text(stage)},

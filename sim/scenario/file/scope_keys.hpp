@@ -11,8 +11,8 @@ namespace snowflk::sim::scenario {
 /// REQUIRES: the values have the shapes of scenario_form(), and `scenario` has its mode.
 std::optional<ParseError> add_scope(const Value& file, Scenario& scenario);
 
-/// Each key with its value as JSON, which is empty for the default. `raft` may be null.
+/// Each key with its value as JSON, which is empty for the default. `user_code` may be null.
 std::vector<std::pair<std::string_view, std::string>> scope_members(const Scope& scope,
-                                                                    const AnyProtocol* raft);
+                                                                    const AnyProtocol* user_code);
 
 }  // namespace snowflk::sim::scenario

@@ -132,9 +132,9 @@ std::string write_world(const Scenario& scenario, const WorldOptions& options) {
   add("story", json_text(scenario.story));
   add("swarm", draws ? "true" : "");
   add("generator", draws ? fmt::format("{}", scenario.generator) : "");
-  const Mode mode = options.protocol ? Mode::protocol : scenario.mode;
-  add("mode", draws || options.protocol ? json_text(name_of(mode)) : "");
-  for (const auto& [key, value] : scope_members(options.scope, options.raft)) add(key, value);
+  const std::optional<Mode> fixed = options.system->fixed_mode();
+  add("mode", draws || fixed ? json_text(name_of(fixed.value_or(scenario.mode))) : "");
+  for (const auto& [key, value] : scope_members(options.scope, options.user_code)) add(key, value);
   add("nodes", fmt::format("{}", options.nodes));
   add("seed", fmt::format("{}", options.seed));
   add("duration", value_text("duration", options.chaos));
@@ -189,8 +189,8 @@ std::string write(const Scenario& scenario, const WorldOptions& options, std::st
     if (!text.empty()) add(std::remove_cvref_t<decltype(group)>::kName, text);
   };
   add("story", json_text(scenario.story));
-  if (options.protocol) add("mode", json_text(name_of(Mode::protocol)));
-  for (const auto& [key, value] : scope_members(options.scope, options.raft)) {
+  if (const auto mode = options.system->fixed_mode()) add("mode", json_text(name_of(*mode)));
+  for (const auto& [key, value] : scope_members(options.scope, options.user_code)) {
     if (!value.empty()) add(key, value);
   }
   add("nodes", fmt::format("{}", options.nodes));

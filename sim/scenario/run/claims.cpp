@@ -8,9 +8,6 @@
 #include <fmt/ranges.h>
 
 #include "core/base/assert.hpp"
-#include "core/bitcask/format/record.hpp"
-#include "core/node/membership/member_directories.hpp"
-#include "sim/protocol/protocol_node.hpp"
 #include "sim/scenario/run/expected_value.hpp"
 #include "snowflk/any_machine.hpp"
 
@@ -126,11 +123,11 @@ Mistake broken_of_raft(const Claim& claim, const RaftView& raft, const std::stri
   return std::nullopt;
 }
 
-Mistake broken_field(const Claim& claim, const node::Node& node, const std::string& who) {
+Mistake broken_field(const Claim& claim, const SimNode& node, const std::string& who) {
   constexpr std::size_t kShownBytes = 200;
   if (node.raft() == nullptr) return fmt::format("{} has not recovered its directory", who);
   std::vector<std::string> shown;  // names and values, in turn
-  node.replica().machine().typed()->show(shown);
+  node.typed_state()->show(shown);
   for (std::size_t at = 0; at + 1 < shown.size(); at += 2) {
     if (shown[at] != claim.word) continue;
     if (is_word_of(claim.expected, shown[at + 1])) return std::nullopt;
@@ -144,7 +141,7 @@ Mistake broken_field(const Claim& claim, const node::Node& node, const std::stri
 Mistake broken_value(const Claim& claim, const World& world, NodeId node,
                      const Bindings& bindings) {
   if (claim.subject == Subject::state || claim.subject == Subject::state_at) {
-    return broken_field(claim, world.node(node), bindings.print(node));
+    return broken_field(claim, *world.host(node).node, bindings.print(node));
   }
   const auto found = stored_value(world, node, claim.word);
   if (!found) {
@@ -174,7 +171,7 @@ Mistake broken_at_node(const Claim& claim, const World& world, const Bindings& b
   }
   if (claim.subject == Subject::applied) {
     return unequal(fmt::format("the applied index of {}", who), claim.number,
-                   world.host(node).node.applied_index().value);
+                   world.host(node).node->applied_index().value);
   }
   const auto raft = world.raft(node);
   if (!raft) return fmt::format("{} has not recovered its directory", who);
@@ -198,25 +195,25 @@ Mistake broken_values(const Claim& claim, const World& world, const Bindings& bi
 
 Mistake broken_members(const Claim& claim, const World& world, const Bindings& bindings) {
   const NodeId id = bindings.node(claim.node);
-  const node::Node& node = world.node(id);
+  const SimNode& node = *world.host(id).node;
   if (!world.is_up(id) || node.raft() == nullptr) {
     return fmt::format("{} does not run", bindings.print(id));
   }
   const std::string found =
-      node.directories().is_removed() ? "removed" : sim::text_of(node.members());
+      node.status().is_removed ? "removed" : sim::text_of(node.raft()->configuration());
   const auto unless = [&](bool holds, const std::string& expected) -> Mistake {
     if (holds) return std::nullopt;
     return fmt::format("{} has \"{}\", expected {}", bindings.print(id), found, expected);
   };
   if (claim.subject == Subject::members) return unless(found == claim.text, '"' + claim.text + '"');
   if (claim.subject == Subject::joint) {
-    return unless(node.members().is_joint() == (claim.number == 1),
+    return unless(node.raft()->configuration().is_joint() == (claim.number == 1),
                   claim.number == 1 ? "a joint configuration" : "no joint configuration");
   }
   std::set<u32> expected;
   std::set<u32> voters;
   for (const NodeRef& voter : claim.nodes) expected.insert(bindings.node(voter).value);
-  for (const raft::Member& member : node.members().members()) {
+  for (const raft::Member& member : node.raft()->configuration().members()) {
     if (member.is_voter) voters.insert(member.id.value);
   }
   return unless(voters == expected, fmt::format("the voters [{}]", fmt::join(expected, ", ")));
@@ -225,7 +222,7 @@ Mistake broken_members(const Claim& claim, const World& world, const Bindings& b
 Mistake broken_leases(const Claim& claim, const World& world) {
   u64 leases = 0;
   for_each_up(world, [&](NodeId node) {
-    const raft::Raft* raft = world.node(node).raft();
+    const raft::Raft* raft = world.host(node).node->raft();
     if (raft != nullptr && raft->has_lease(world.host(node).clock.monotonic(world.now()))) {
       leases += 1;
     }
@@ -353,33 +350,17 @@ std::string Bindings::print(NodeId node) const {
 
 std::string_view role_of(const World& world, NodeId node) {
   if (!world.is_up(node)) {
-    return world.host(node).node.phase() == node::Phase::refusing ? "refusing" : "down";
+    return world.host(node).node->phase() == node::Phase::refusing ? "refusing" : "down";
   }
   if (world.is_paused(node)) return "paused";
-  if (world.host(node).node.phase() == node::Phase::refusing) return "refusing";
-  if (world.host(node).node.phase() == node::Phase::waiting) return "waiting";
+  if (world.host(node).node->phase() == node::Phase::refusing) return "refusing";
+  if (world.host(node).node->phase() == node::Phase::waiting) return "waiting";
   const auto raft = world.raft(node);
   return !raft ? "booting" : raft::name_of(raft->role);
 }
 
 std::optional<Scalar> stored_value(const World& world, NodeId node, std::string_view key) {
-  if (const ProtocolNode* protocol = world.host(node).node.protocol()) {
-    const auto& values = protocol->registers().values();
-    const auto value = values.find(std::string{key});
-    return value == values.end() ? Scalar{} : Scalar{value->second};
-  }
-  const bitcask::Found found = world.node(node).replica().records().find(as_bytes(key));
-  if (found.where == bitcask::Found::Where::absent) return Scalar{};
-  if (found.where == bitcask::Found::Where::memory) {
-    return Scalar{std::string{as_text(found.value)}};
-  }
-  std::vector<std::byte> bytes(found.location.length);
-  bytes.resize(world.host(node).disk.peek(bitcask::data_file(found.location.segment),
-                                          found.location.offset, bytes));
-  const auto record = bitcask::decode_record(
-      bytes, bitcask::place_mask(found.location.segment, found.location.offset));
-  if (!record || as_text(record->key) != key) return std::nullopt;
-  return Scalar{std::string{as_text(record->value)}};
+  return world.host(node).node->value_of(world.host(node).disk, key);
 }
 
 std::optional<std::string> broken(const Claim& claim, const World& world, const Tally& tally,

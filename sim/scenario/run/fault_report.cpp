@@ -132,24 +132,35 @@ std::string phrase_drawn(const WorldOptions& options) {
   const auto& [network, disk, workload, node] =
       std::tie(options.network, options.disk, options.workload, options.node);
   const auto& faults = options.faults;
-  std::string text =
-      fmt::format("nodes={} chaos={} delay={}+{} write={} sync={}", options.nodes,
-                  rounded(options.chaos), rounded(network.delay_min), rounded(network.delay_mean),
-                  rounded(disk.write_mean), rounded(disk.sync_mean));
-  if (!options.protocol) text += " read=" + rounded(disk.read_mean);
-  text +=
-      fmt::format(" down={} pause={} cut={} stall={}", rounded(faults.down_mean),
-                  rounded(faults.pause_mean), rounded(faults.cut_mean), rounded(faults.stall_mean));
-  if (!options.protocol) text += " full=" + rounded(faults.disk_full_mean);
-  text += fmt::format(" clients={} operations={} keys={} value_bytes={} think={} patience={}",
-                      workload.clients, workload.operations, workload.keys, workload.value_bytes,
-                      rounded(workload.think_mean), rounded(workload.timeout));
-  text += fmt::format(" election={}..{} heartbeat={}", rounded(node.election_timeout_min),
-                      rounded(node.election_timeout_max), rounded(node.heartbeat_interval));
-  if (!options.protocol) {
-    text += fmt::format(" park={} request={} segment={} batch={} cache={}",
-                        rounded(node.park_timeout), rounded(node.request_timeout),
-                        node.segment_bytes, node.batch_bytes_max, node.value_cache_bytes);
+  using std::to_string;
+  const std::pair<std::string_view, std::string> values[] = {
+      {"chaos", rounded(options.chaos)},
+      {"delay", rounded(network.delay_min) + '+' + rounded(network.delay_mean)},
+      {"write", rounded(disk.write_mean)},
+      {"sync", rounded(disk.sync_mean)},
+      {"read", rounded(disk.read_mean)},
+      {"down", rounded(faults.down_mean)},
+      {"pause", rounded(faults.pause_mean)},
+      {"cut", rounded(faults.cut_mean)},
+      {"stall", rounded(faults.stall_mean)},
+      {"full", rounded(faults.disk_full_mean)},
+      {"clients", to_string(workload.clients)},
+      {"operations", to_string(workload.operations)},
+      {"keys", to_string(workload.keys)},
+      {"value_bytes", to_string(workload.value_bytes)},
+      {"think", rounded(workload.think_mean)},
+      {"patience", rounded(workload.timeout)},
+      {"election", rounded(node.election_timeout_min) + ".." + rounded(node.election_timeout_max)},
+      {"heartbeat", rounded(node.heartbeat_interval)},
+      {"park", rounded(node.park_timeout)},
+      {"request", rounded(node.request_timeout)},
+      {"segment", to_string(node.segment_bytes)},
+      {"batch", to_string(node.batch_bytes_max)},
+      {"cache", to_string(node.value_cache_bytes)},
+  };
+  std::string text = fmt::format("nodes={}", options.nodes);
+  for (const auto& [name, value] : values) {
+    if (!options.system->ignores_option(name)) text += fmt::format(" {}={}", name, value);
   }
   text += " with";
   for (const DrawnFault& fault : drawn_faults(options)) {

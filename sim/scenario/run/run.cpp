@@ -5,12 +5,8 @@
 
 #include <fmt/format.h>
 
-#include "sim/base/protocol_options.hpp"
-#include "sim/base/user/store_claims.hpp"
-#include "sim/check/connection_order.hpp"
-#include "sim/protocol/protocol_node.hpp"
+#include "sim/base/system.hpp"
 #include "sim/scenario/run/run_state.hpp"
-#include "sim/world/faults/tampering.hpp"
 #include "sim/world/state.hpp"
 
 namespace snowflk::sim::scenario {
@@ -71,14 +67,9 @@ bool do_rest(RunState& run) {
   if (!run.scenario->checked) return !run.scenario->heal || calm_down(run);
   const bool as_told = !run.chaos_is_over;
   if (as_told && !all_orders_came(run)) return false;
-  if (!run.scenario->script.empty()) run.checks.try_power_cuts(run.world);
-  run.checks.look(run.world);
-  if (run.adopt_finding()) return false;
-  const WorldOptions& options = run.world.options();
-  if (options.node.connection_trial && options.type == &kv::key_value_type() &&
-      run.manner.tries_rest) {
-    if (!run.take_trial(judge_connections(run.world, run.checks))) return false;
-  }
+  if (!run.scenario->script.empty()) run.checks->probe_nodes(run.world);
+  run.checks->look(run.world);
+  if (run.adopt_finding() || !run.world.system().probe_under_faults(run)) return false;
   if ((run.scenario->heal || !as_told) && !converge(run)) return false;
   return !as_told || final_claims(run);
 }
@@ -157,24 +148,21 @@ void RunState::look_for_crash(const StepRecord& record) {
 bool RunState::take_in(const StepRecord& record) {
   if (crash_trap) look_for_crash(record);
   tally.observe(record);
-  if (store_of(world.options()) != nullptr) claim_watch.observe(world, record);
+  checks->observe_faults(world, record);
   count_fault(record.what, fired);
   if (watcher != nullptr) watcher->event(world, record);
   if (watcher != nullptr && !watcher->goes_on()) {
     fail(ViolationKind::mistake, std::string{kStopped}, "the watcher ended the run");
     return false;
   }
-  if (manner.with_state && world.options().raft != nullptr && record.stepped) {
-    std::ranges::copy(world.host(record.node).node.protocol()->user()->calls(),
-                      std::back_inserter(calls));
-  }
+  if (manner.with_state && record.stepped) world.host(record.node).node->append_calls(calls);
   // A user's Raft takes no step after it has broken the interface, so that ends any run.
-  if (world.options().raft != nullptr && world.violation()) {
+  if (world.violation()) {
     violation = world.violation();
     return false;
   }
   if (!scenario->checked || !record.stepped) return true;
-  checks.observe(world, record);
+  checks->observe(world, record);
   return !adopt_finding();
 }
 
@@ -194,7 +182,7 @@ bool RunState::take_trial(Finding finding) {
   violation = std::move(finding);
   if (!violation || watcher == nullptr) return !violation;
   say("a trial on a copy of this cluster fails; its events are not shown");
-  const Checks::FailedCopy& copy = checks.failed_copy();
+  const Checks::FailedCopy& copy = checks->failed_copy();
   watcher->failed_in_trial(violation->sentence.contains(copy.sentence) ? copy.world.get()
                                                                        : nullptr);
   return false;
@@ -231,18 +219,6 @@ RunResult run(const Scenario& scenario, u64 seed, Watcher* watcher, const RunMan
 
 namespace {
 
-/// A new cluster needs all its founders. So it need not converge if one of them is lost before.
-bool cannot_begin(const RunState& run) {
-  const WorldOptions& options = run.world.options();
-  if (!run.violation || run.violation->property != "convergence") return false;
-  const auto founders = run.world.lives().hosts().first(founders_of(options));
-  const auto is_harmed = [](const Host& at) {
-    return at.lasting != LastingFault::none || !at.disk.damages().empty();
-  };
-  return options.node.introductions && !std::ranges::all_of(founders, &Host::has_started) &&
-         std::ranges::any_of(founders, is_harmed);
-}
-
 /// Says which of the scenario's deviations was never reached; empty: all were. A run that ended in
 /// a violation need not reach them, even if it had to end so (then judge_verdict() has removed the
 /// violation).
@@ -271,16 +247,15 @@ std::string missed_deviation(const RunState& run) {
 void finish(RunState& run) {
   if (!run.violation) static_cast<void>(do_rest(run));
   if (!run.violation && run.scenario->checked) {
-    run.checks.finish(run.world, run.manner.searches_history);
+    run.checks->finish(run.world, run.manner.searches_history);
   }
   static_cast<void>(run.adopt_finding());
-  if (run.violation && run.checks.waive(*run.violation)) {
+  if (run.violation && run.checks->waive(*run.violation)) {
     run.say(fmt::format("{} is waived, but the run cannot go on: {}", run.violation->property,
                         run.violation->sentence));
     run.violation.reset();
   }
-  if (const auto claim = run.claim_watch.exceeded(); !claim.empty()) {
-    const std::string note = fmt::format("this run goes beyond the store's claim \"{}\"", claim);
+  if (const std::string note = run.checks->exceeded_limit(); !note.empty()) {
     run.exceeds_model = true;
     // The searches of sim explore know no claims.
     if (run.chaos_is_over || run.scenario->deviations.priorities) run.violation.reset();
@@ -296,11 +271,8 @@ RunResult run_in(const Scenario& scenario, const WorldOptions& options, Watcher*
   RunState run{scenario, options, watcher};
   run.explorer = explorer;
   run.manner = manner;
-  // Some languages order a map by a number that each process draws, so a second run gets a new one.
-  if (manner.copied_every != 0 && options.raft != nullptr && options.raft->renew != nullptr) {
-    options.raft->renew();
-  }
-  if (!copies_cheaply(options)) run.manner.copied_every = 0;
+  if (manner.copied_every != 0) options.system->before_second_run(options);
+  if (!options.system->copies_cheaply(options)) run.manner.copied_every = 0;
   if (!manner.keeps_digest) run.change().end_digest();
   static_cast<void>(do_script(run));
   finish(run);
@@ -310,8 +282,8 @@ RunResult run_in(const Scenario& scenario, const WorldOptions& options, Watcher*
                    .violation = run.violation,
                    .excuse = std::move(run.excuse),
                    .missed = missed_deviation(run),
-                   .search_was_cut = run.checks.search_was_cut(),
-                   .judged = run.checks.judged(),
+                   .search_was_cut = run.checks->search_was_cut(),
+                   .judged = run.checks->judged(),
                    .events = run.world.counters().events,
                    .end = run.world.now(),
                    .digest = run.world.digest(),
@@ -319,13 +291,14 @@ RunResult run_in(const Scenario& scenario, const WorldOptions& options, Watcher*
                    .faults = run.fired,
                    .answers = count_answers(run.world.history(), kv::service_of(options.type)),
                    .steps_done = run.steps_done,
-                   .exceeds_model = run.exceeds_model || divergence_must_stay(run.world) ||
-                                    cannot_begin(run) || !options.scope.has_size(options.nodes),
+                   .exceeds_model = run.exceeds_model ||
+                                    run.checks->exceeds_fault_model(run.world, run.violation) ||
+                                    !options.scope.has_size(options.nodes),
                    .steps_passed_over = std::move(run.steps_passed_over),
                    .steps_began = std::move(run.steps_began),
                    .picked = std::move(run.picked),
-                   .waived = run.checks.waived(),
-                   .reached = run.checks.reached(),
+                   .waived = run.checks->waived(),
+                   .reached = run.checks->reached(),
                    .calls = std::move(run.calls)};
 }
 

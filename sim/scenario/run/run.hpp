@@ -5,10 +5,10 @@
 #include <string_view>
 
 #include "core/base/hash.hpp"
+#include "sim/base/user/user_call.hpp"
 #include "sim/base/violation.hpp"
-#include "sim/check/stores/store_rules.hpp"
+#include "sim/check/checks.hpp"
 #include "sim/clients/answer_counts.hpp"
-#include "sim/protocol/user_call.hpp"
 #include "sim/scenario/run/fault_report.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/world/world.hpp"

@@ -10,7 +10,6 @@
 #include <vector>
 
 #include "sim/check/checks.hpp"
-#include "sim/check/stores/claim_watch.hpp"
 #include "sim/scenario/run/claims.hpp"
 #include "sim/scenario/run/run.hpp"
 #include "sim/world/script/script_controls.hpp"
@@ -22,9 +21,8 @@ struct RunParts {
   const Scenario* scenario;
   Watcher* watcher;
   Explorer* explorer = nullptr;
-  Checks checks;
+  Cloned<Checks> checks;
   Tally tally;
-  ClaimWatch claim_watch;
   FiredFaults fired;
   Bindings bindings;
   RunManner manner;
@@ -58,8 +56,8 @@ struct RunParts {
   bool chaos_is_over = false;      // the crash point was reached; now the cluster must converge
 
   RunParts(const Scenario& of, const WorldOptions& options, Watcher* by)
-      : scenario(&of), watcher(by), checks(options) {
-    if (of.verdict) checks.expect(of.property);
+      : scenario(&of), watcher(by), checks(options.system->make_checks(options)) {
+    if (of.verdict) checks->expect(of.property);
   }
 };
 
@@ -113,7 +111,7 @@ struct RunState : RunParts {
   /// Takes over the violation that the checks found, if the run has none yet. False: the run has
   /// none.
   bool adopt_finding() {
-    if (!violation) violation = checks.violation();
+    if (!violation) violation = checks->violation();
     return violation.has_value();
   }
   void say(std::string_view text) const {
@@ -159,5 +157,7 @@ bool all_orders_came(RunState& run);
 
 /// Faults stop; the cluster must come to rest. False as above.
 bool converge(RunState& run);
+/// Gives the run a violation of `convergence`, and returns false.
+bool fails_to_converge(RunState& run, const std::string& why);
 
 }  // namespace snowflk::sim::scenario

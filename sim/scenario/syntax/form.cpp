@@ -14,7 +14,6 @@
 #include "sim/scenario/syntax/reference.hpp"
 #include "sim/scenario/syntax/words.hpp"
 #include "snowflk/any_machine.hpp"
-#include "snowflk/protocol.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {
@@ -93,12 +92,12 @@ Result check_word(const Value& value, const ValueShape& shape, const std::string
 }
 
 /// The messages of a user's Raft take the place of ours.
-Result check_word_of(const AnyProtocol* raft, const Value& value, const ValueShape& shape,
-                     const std::string& path) {
+Result check_word_of(std::span<const std::string> messages, const Value& value,
+                     const ValueShape& shape, const std::string& path) {
   const bool is_message = shape.words.data() == kMessageWords.data();
   const bool is_moment = shape.words.data() == moment_words().data();
-  if (raft == nullptr || (!is_message && !is_moment)) return check_word(value, shape, path);
-  std::vector<std::string> texts = raft->messages;
+  if (messages.empty() || (!is_message && !is_moment)) return check_word(value, shape, path);
+  std::vector<std::string> texts{messages.begin(), messages.end()};
   if (is_message) {
     texts.emplace_back("any");
   } else {
@@ -244,7 +243,7 @@ Result check(const Value& value, const ValueShape& shape, const std::string& pat
       if (value.kind == ValueKind::text && parse_duration(value.text)) return std::nullopt;
       return unexpected(value, path, "a duration such as \"500ms\" or \"1.5s\"");
     case Kind::share: return check_share(value, path);
-    case Kind::word: return check_word_of(names.raft, value, shape, path);
+    case Kind::word: return check_word_of(names.own_messages, value, shape, path);
     case Kind::scalar: return check_scalar(value, path);
     case Kind::any: return std::nullopt;
     case Kind::node:

@@ -77,7 +77,7 @@ struct Names {
   std::vector<std::string> of_nodes;
   std::vector<std::string> of_replies;
   const machine::Type* type = &kv::key_value_type();  // whose commands a script proposes
-  const AnyProtocol* raft = nullptr;                  // whose messages it names; null: ours
+  std::span<const std::string> own_messages{};        // empty: those of core/wire
 };
 
 /// The first error in `value`, which is at `path`; nothing if it fits `shape`.

@@ -80,9 +80,10 @@ bool has_traits(Bytes frame, const MessageArgs& wanted) {
 }
 
 std::optional<ParseError> wrong_traits(const StepText& text) {
+  if (!text.names.own_messages.empty()) return std::nullopt;  // Their system checks the keys.
   const auto& wanted = text.step.args<MessageArgs>();
   for (const std::string_view key : kTraitKeys) {
-    if (!text.has(key) || text.names.raft != nullptr || may_have(wanted.type, key)) continue;
+    if (!text.has(key) || may_have(wanted.type, key)) continue;
     return text.error(key, fmt::format("no {} has \"{}\"", wanted.type, key));
   }
   return std::nullopt;

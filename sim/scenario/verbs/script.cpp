@@ -26,35 +26,6 @@ bool act(RunState& run, const Step& step) {
   return row_of(step.verb).act(run, step);
 }
 
-/// The nodes make the snapshots of `start` themselves, so that the checks have seen all entries.
-/// Meanwhile no timer fires.
-bool compact_starting_logs(RunState& run) {
-  constexpr Duration kTimeout = seconds(10);
-  std::vector<std::string> by_hand = run.scenario->by_hand;
-  std::erase(by_hand, "disks");
-  std::erase(by_hand, "reads");
-  take_over(run, by_hand);
-  for (const NodeId node : run.world.nodes()) run.controls().hold_timers(node, true);
-  for (const Step& step : run.scenario->compacted) {
-    const NodeId id = node_of(run, step);
-    const auto wait = [&](auto is_done) {
-      const auto done = [&] { return is_done(run.world.node(id)); };
-      return run.run_until(run.world.now() + kTimeout, kTimeout, done) ||
-             (!run.violation && run.mistake(step, "the node does not get to this snapshot"));
-    };
-    const LogIndex commit = run.scenario->start[id.value - 1].commit_index;
-    if (!wait([&](const node::Node& node) { return node.applied_index() >= commit; })) return false;
-    if (!act(run, step)) return false;
-    const auto has_ended = [&](const node::Node& node) {
-      return node.store().floor().value == step.args<CompactArgs>().up_to && !node.is_compacting();
-    };
-    if (!wait(has_ended)) return false;
-  }
-  run.tally = {};
-  take_over(run, run.scenario->by_hand);
-  return true;
-}
-
 }  // namespace
 
 void take_over(RunState& run, const std::vector<std::string>& words) {
@@ -129,8 +100,7 @@ bool all_orders_came(RunState& run) {
 bool begin_script(RunState& run) {
   const Scenario& scenario = *run.scenario;
   if (scenario.deviations.priorities) run.change().prioritize(*scenario.deviations.priorities);
-  if (!scenario.compacted.empty() && !compact_starting_logs(run)) return false;
-  if (!scenario.by_hand.empty() && scenario.compacted.empty()) take_over(run, scenario.by_hand);
+  if (!run.world.system().prepare_script(run)) return false;
   if (scenario.recorded) run.controls().dismiss_supervisor();
   if (!scenario.script.empty() && !run.run_for(Duration{0})) return false;
   return !scenario.comes_to_rest() || come_to_rest(run);

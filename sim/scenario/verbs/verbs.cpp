@@ -30,8 +30,9 @@ const std::vector<VerbRow>& verb_rows() {
   static const std::vector<VerbRow> kRows = [] {
     const auto timely = verbs_of_time();
     std::vector<VerbRow> rows{timely.begin(), timely.end()};
-    for (const auto topic : {verbs_of_messages(), verbs_of_links(), verbs_of_nodes(),
-                             verbs_of_members(), verbs_of_disks(), verbs_of_pages()}) {
+    for (const auto topic :
+         {verbs_of_messages(), verbs_of_links(), verbs_of_processes(), verbs_of_directories(),
+          verbs_of_nodes(), verbs_of_members(), verbs_of_disks(), verbs_of_pages()}) {
       for (VerbRow row : topic) {
         row.may_have.add("optional");
         rows.push_back(row);

@@ -1,9 +1,7 @@
 // What a script can do: a row for each verb. Parser, writer, schema and story read these rows, and
 // a run does what they say.
 //
-// A new verb is an enumerator of Verb and a row in the file of its topic, beside its code:
-// verbs_time.cpp, verbs_messages.cpp, verbs_links.cpp, verbs_nodes.cpp, verbs_disks.cpp,
-// verbs_pages.cpp.
+// A new verb is an enumerator of Verb and a row in the file of its topic, beside its code.
 #pragma once
 
 #include <algorithm>
@@ -123,9 +121,12 @@ std::string print_links(const Step& step);
 std::span<const VerbRow> verbs_of_time();
 std::span<const VerbRow> verbs_of_messages();
 std::span<const VerbRow> verbs_of_links();
+std::span<const VerbRow> verbs_of_processes();
 std::span<const VerbRow> verbs_of_nodes();
-std::span<const VerbRow> verbs_of_members();
 std::span<const VerbRow> verbs_of_disks();
+// Only full nodes execute these, so they are in sim/systems/full/verbs. The parser knows all verbs.
+std::span<const VerbRow> verbs_of_directories();
+std::span<const VerbRow> verbs_of_members();
 std::span<const VerbRow> verbs_of_pages();
 
 }  // namespace snowflk::sim::scenario

@@ -11,7 +11,6 @@
 #include "sim/scenario/verbs/message_traits.hpp"
 #include "sim/scenario/verbs/verbs.hpp"
 #include "sim/story/phrases.hpp"
-#include "sim/world/script/replacement.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {
@@ -37,9 +36,8 @@ bool do_propose(RunState& run, const Step& step) {
   const NodeId leader = run.world.leader();
   const NodeId to = !step.nodes.empty() ? node_of(run, step) : leader.nobody() ? NodeId{1} : leader;
   const std::vector<std::string_view> words = request.words();
-  // Without some of its steps, a schedule may give a node another directory than it had.
-  if (run.scenario->recorded && adds_wrong_directory(run.world, words)) {
-    return run.mistake(step, "the node that is to be added has another directory");
+  if (const auto why = run.world.system().obstacle(run, step, to); !why.empty()) {
+    return run.mistake(step, why);
   }
   std::optional<OperationId>& last = run.last_of_client[request.client];
   const OperationId operation = run.controls().propose(to, words, kScriptTimeout, last);

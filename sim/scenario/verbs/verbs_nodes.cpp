@@ -5,11 +5,8 @@
 
 #include "core/base/assert.hpp"
 #include "core/base/quantity.hpp"
-#include "sim/base/user/store_claims.hpp"
 #include "sim/scenario/syntax/shapes.hpp"
 #include "sim/scenario/verbs/verbs.hpp"
-#include "sim/world/faults/tampering.hpp"
-#include "sim/world/script/replacement.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {
@@ -94,56 +91,6 @@ bool do_upgrade(RunState& run, const Step& step) {
   return true;
 }
 
-bool do_wipe(RunState& run, const Step& step) {
-  for (const NodeId node : nodes_of(run, step)) {
-    run.controls().crash(node, CrashKind::process);
-    if (!run.settle()) return false;
-    run.controls().wipe(node);
-  }
-  return true;
-}
-
-bool do_copy(RunState& run, const Step& step) {
-  for (const NodeId node : nodes_of(run, step)) copy_directory(run.controls().host(node));
-  return true;
-}
-
-bool do_roll_back(RunState& run, const Step& step) {
-  for (const NodeId node : nodes_of(run, step)) {
-    if (!run.world.host(node).copy) {
-      return run.mistake(step, fmt::format("{} was never copied", run.bindings.print(node)));
-    }
-    if (!would_notice_copy(run.world, run.world.host(node))) run.exceeds_model = true;
-    run.controls().crash(node, CrashKind::process);
-    if (!run.settle()) return false;
-    roll_back(run.controls().host(node));
-  }
-  return true;
-}
-
-bool do_diverge(RunState& run, const Step& step) {
-  for (const NodeId node : nodes_of(run, step)) {
-    if (diverge(run.controls().host(node))) continue;
-    return run.mistake(step, fmt::format("{} must run, merge no files, and have applied "
-                                         "MSET planted wrong planted right",
-                                         run.bindings.print(node)));
-  }
-  return true;
-}
-
-bool do_replace(RunState& run, const Step& step) {
-  for (const NodeId node : nodes_of(run, step)) {
-    if (!waits_for_replacement(run.world, node)) {
-      return run.mistake(
-          step, fmt::format("{} does not wait with a new directory", run.bindings.print(node)));
-    }
-    if (!ask_to_replace(run.world, run.controls(), node, directory_of(run.world, node))) {
-      return run.mistake(step, "no other node serves");
-    }
-  }
-  return true;
-}
-
 // ---- Processes stop, start and pause ------------------------------------------------------------
 
 /// Why the process of `node` cannot be stopped, started, paused or resumed; empty if it can.
@@ -210,7 +157,9 @@ std::string tell_leave_out(const RunState& run, const Step& step) {
 // ---- Deadlines and clocks ---------------------------------------------------------------------
 
 std::string tell_campaign(const RunState& run, const Step& step) {
-  if (run.scenario->raft != nullptr) return "timer fires: " + print_nodes(run, step);
+  if (!run.world.system().reports_election_timeouts()) {
+    return "timer fires: " + print_nodes(run, step);
+  }
   if (step.args<CampaignArgs>().pre_vote) {
     return fmt::format("election timeout passes: {}", print_nodes(run, step));
   }
@@ -227,8 +176,7 @@ bool do_campaign(RunState& run, const Step& step) {
   }
   const u64 before = run.tally.stood(node);
   const auto tell_outcome = [&] {
-    // A user's Raft need not report its pre-votes.
-    if (run.tally.stood(node) == before && run.scenario->raft == nullptr) {
+    if (run.tally.stood(node) == before && run.world.system().reports_election_timeouts()) {
       run.say(run.bindings.print(node) + " does not stand for election");
     }
     return true;
@@ -242,7 +190,7 @@ bool do_campaign(RunState& run, const Step& step) {
   const bool leads = role == "leader";
   const auto heartbeat = [&] {
     const Host& host = run.world.host(node);
-    return host.node.raft() != nullptr ? host.node.raft()->heartbeat_deadline() : host.deadline;
+    return host.node->raft() != nullptr ? host.node->raft()->heartbeat_deadline() : host.deadline;
   };
   const Instant next = heartbeat();
   for (int at = 0; at < kDeadlinesMax && run.tally.stood(node) == before; ++at) {
@@ -254,27 +202,11 @@ bool do_campaign(RunState& run, const Step& step) {
   return tell_outcome();
 }
 
-/// Empty: it can.
-std::string_view why_no_compaction(const RunState& run, const CompactArgs& compact, NodeId id) {
-  const node::Node& node = run.world.node(id);
-  if (!node.options().compacts) {
-    return "takes no snapshots: that needs node.compacts, the default of \"form\": 2";
-  }
-  if (!run.world.is_up(id) || node.phase() != node::Phase::running) return "does not run";
-  if (!node.can_compact()) return "takes no snapshot until the cluster uses snowflk 0.2";
-  if (node.applied_index() == LogIndex{}) return "has applied no entry";
-  if (compact.up_to > node.applied_index().value) return "has not applied that entry";
-  const bool is_gone = compact.up_to != 0 && compact.up_to <= node.store().floor().value;
-  return is_gone ? "no longer has that entry in its log" : "";
-}
-
 bool do_compact(RunState& run, const Step& step) {
   const auto& compact = step.args<CompactArgs>();
   for (const NodeId node : nodes_of(run, step)) {
     if (step.all_nodes && (!run.world.is_up(node) || !run.world.members().has(node))) continue;
-    // A recording repeats the input, whatever came of it.
-    const std::string_view why =
-        run.scenario->recorded ? "" : why_no_compaction(run, compact, node);
+    const std::string_view why = run.world.system().obstacle(run, step, node);
     if (why.empty()) {
       run.controls().give(node, ScriptedInput::compact, LogIndex{compact.up_to});
     } else if (!run.mistake(step, fmt::format("{} {}", run.bindings.print(node), why))) {
@@ -294,20 +226,7 @@ bool do_wake(RunState& run, const Step& step) {
     return run.mistake(step,
                        fmt::format("the deadline of {} has not come", run.bindings.print(node)));
   }
-  // A store may rely on its clock, so the time of the whole world passes.
-  if (store_of(run.world.options()) != nullptr) {
-    constexpr Duration kWaitMax = seconds(3600);
-    const Duration wait =
-        run.world.host(node).clock.when(run.world.host(node).deadline, run.world.now()) -
-        run.world.now();
-    if (wait > kWaitMax) {
-      return run.mistake(step, run.bindings.print(node) + " has no timer within an hour");
-    }
-    if (wait > Duration{0} && !run.run_for(wait)) return false;
-    if (!run.world.host(node).is_due(run.world.now())) return true;
-  }
-  run.controls().pass_deadline(node);
-  return true;
+  return run.world.system().wake(run, step, node);
 }
 
 Duration jump_of(const ClockArgs& clock) {
@@ -317,9 +236,7 @@ Duration jump_of(const ClockArgs& clock) {
 bool do_clock(RunState& run, const Step& step) {
   const auto& clock = step.args<ClockArgs>();
   const NodeId node = node_of(run, step);
-  if (const AnyStore* store = store_of(run.world.options())) {
-    run.claim_watch.require(step.verb == Verb::drift || store->survives.clock_jumps, "clock_jumps");
-  }
+  if (step.verb != Verb::drift) run.checks->observe_clock_jump(run.world);
   if (step.verb == Verb::drift) {
     run.controls().set_drift(node, clock.drift_ppm);
   } else if (step.verb == Verb::advance) {
@@ -345,7 +262,7 @@ std::string tell_clock(const RunState& run, const Step& step) {
                      snowflk::print(jump_of(clock)));
 }
 
-constexpr std::array kVerbsOfNodes{
+constexpr std::array kVerbsOfProcesses{
     verb_row<CrashArgs>(Verb::crash, "crash", kNodes, do_crash,
                         "Kills these processes; what is in the page cache survives",
                         {.may_have = {"at", "under_way"},
@@ -369,23 +286,9 @@ constexpr std::array kVerbsOfNodes{
              {.is_fault = always, .story = "pause", .needs_effect = true}),
     verb_row(Verb::resume, "resume", kNodes, do_process, "Lets these paused processes go on",
              {.story = "resume", .needs_effect = true}),
-    verb_row(Verb::wipe, "wipe", kNodes, do_wipe,
-             "Kills these processes and empties their directories",
-             {.is_fault = always, .story = "wipe"}),
-    verb_row(Verb::copy, "copy", kNodes, do_copy,
-             "Copies the directories of these nodes, as a snapshot of a virtual machine does",
-             {.story = "directory is copied"}),
-    verb_row(Verb::roll_back, "roll_back", kNodes, do_roll_back,
-             "Kills these processes and sets their directories back to the last copy",
-             {.is_fault = always, .story = "set back to an older copy"}),
-    verb_row(Verb::diverge, "diverge", kNodes, do_diverge,
-             "These nodes silently get another value of the key that the command MSET planted "
-             "wrong planted right has written",
-             {.is_fault = always, .story = "state is silently corrupted"}),
-    verb_row(Verb::replace, "replace", kNodes, do_replace,
-             "Another node is asked to admit the new directories of these nodes, as with snowflk "
-             "member replace",
-             {.story = "replace"}),
+};
+
+constexpr std::array kVerbsOfNodes{
     verb_row<LeaveOutArgs>(Verb::leave_out, "leave_out", kNodes, do_leave_out,
                            "These nodes get a fault that lasts: it is not healed in the end, and "
                            "the others must converge without them",
@@ -422,6 +325,7 @@ constexpr std::array kVerbsOfNodes{
 
 }  // namespace
 
+std::span<const VerbRow> verbs_of_processes() { return kVerbsOfProcesses; }
 std::span<const VerbRow> verbs_of_nodes() { return kVerbsOfNodes; }
 
 }  // namespace snowflk::sim::scenario

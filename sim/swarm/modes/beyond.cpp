@@ -1,5 +1,5 @@
+#include "sim/base/octaves.hpp"
 #include "sim/swarm/modes/modes.hpp"
-#include "sim/swarm/octaves.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
 
 namespace snowflk::sim::swarm {

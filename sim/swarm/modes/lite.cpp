@@ -1,9 +1,9 @@
 #include <algorithm>
 #include <iterator>
 
-#include "sim/swarm/draft.hpp"
+#include "sim/base/octaves.hpp"
 #include "sim/swarm/modes/modes.hpp"
-#include "sim/swarm/octaves.hpp"
+#include "sim/swarm/subjects/draft.hpp"
 
 namespace snowflk::sim::swarm {
 

@@ -1,7 +1,7 @@
 // Draws of the clients, and the workloads that several focuses share.
 #include <algorithm>
 
-#include "sim/swarm/octaves.hpp"
+#include "sim/base/octaves.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
 
 namespace snowflk::sim::swarm {

@@ -1,5 +1,5 @@
 // Draws of clocks, and of what relies on them.
-#include "sim/swarm/octaves.hpp"
+#include "sim/base/octaves.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
 
 namespace snowflk::sim::swarm {

@@ -1,5 +1,5 @@
 // Draws and focuses of damage: disks lose data, or return the wrong data.
-#include "sim/swarm/octaves.hpp"
+#include "sim/base/octaves.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
 
 namespace snowflk::sim::swarm {

@@ -1,5 +1,5 @@
 // Draws and focuses of disks that are slow, fail or fill up. damage.cpp has those that lose data.
-#include "sim/swarm/octaves.hpp"
+#include "sim/base/octaves.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
 
 namespace snowflk::sim::swarm {

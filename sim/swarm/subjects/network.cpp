@@ -1,5 +1,5 @@
 // Draws of the network: delays, faults of single messages, and cut links.
-#include "sim/swarm/octaves.hpp"
+#include "sim/base/octaves.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
 
 namespace snowflk::sim::swarm {

@@ -3,8 +3,8 @@
 #include <bit>
 #include <iterator>
 
+#include "sim/base/octaves.hpp"
 #include "sim/base/pinned_bounds.hpp"
-#include "sim/swarm/octaves.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
 
 namespace snowflk::sim::swarm {

@@ -1,7 +1,7 @@
 // Draws and focuses of what operators do: stops, upgrades, changes of the members, and mistakes.
 #include <algorithm>
 
-#include "sim/swarm/octaves.hpp"
+#include "sim/base/octaves.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
 
 namespace snowflk::sim::swarm {

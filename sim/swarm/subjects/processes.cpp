@@ -1,5 +1,5 @@
 // Draws and focuses of processes: crashes, pauses, and nodes that never recover.
-#include "sim/swarm/octaves.hpp"
+#include "sim/base/octaves.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
 
 namespace snowflk::sim::swarm {

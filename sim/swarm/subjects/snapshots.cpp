@@ -1,5 +1,5 @@
 // Focuses in which nodes need snapshots.
-#include "sim/swarm/octaves.hpp"
+#include "sim/base/octaves.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
 
 namespace snowflk::sim::swarm {

@@ -1,7 +1,7 @@
 // The draws and focuses that sim/swarm/table.cpp lists, and what they share.
 #pragma once
 
-#include "sim/swarm/draft.hpp"
+#include "sim/swarm/subjects/draft.hpp"
 
 namespace snowflk::sim::swarm {
 

@@ -4,13 +4,14 @@
 #include <string>
 #include <utility>
 
+#include "sim/base/system.hpp"
 #include "sim/base/user/user_frame.hpp"
 
 namespace snowflk::sim {
 
 Links::Links(const WorldOptions& options)
     : nodes_(options.nodes),
-      has_streams_(!options.protocol),
+      has_streams_(options.system->uses_streams()),
       network_(options.seed, options.nodes, options.network),
       streams_(options.seed, options.nodes, options.network) {}
 

@@ -74,7 +74,7 @@ class Links {
   void follow_cuts(ReleaseOrder order, Present present);
 
   u32 nodes_;
-  bool has_streams_;  // Protocol nodes have none.
+  bool has_streams_;
   Network network_;
   Streams streams_;
   Cuts cuts_;

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <iterator>
-#include <map>
 
 namespace snowflk::sim {
 namespace {
@@ -10,17 +9,6 @@ namespace {
 bool cuts_links(LastingFault fault) {
   return fault == LastingFault::isolated || fault == LastingFault::deaf ||
          fault == LastingFault::mute;
-}
-
-/// A process that resumes finds its timers and all sockets ready, and may take them in any order.
-void shuffle_sources(u64 seed, std::vector<Pending>& backlog) {
-  std::multimap<u64, Pending> by_source;
-  for (const Pending& one : backlog) {
-    const u64 source = one.kind == EventKind::client_request ? one.argument : one.peer;
-    by_source.emplace(mix64(seed + (source << 8) + static_cast<u64>(one.kind)), one);
-  }
-  backlog.clear();
-  for (const auto& [place, one] : by_source) backlog.push_back(one);
 }
 
 }  // namespace
@@ -66,18 +54,15 @@ void Host::set_drift(i64 ppm, Schedule& schedule) {
   set_deadline(deadline, schedule);
 }
 
-void Host::jump_clock(Duration by, Schedule& schedule) {
-  if (node.store() == nullptr) return clock.jump_wall(by);
-  if (by < Duration{0}) return clock.stand_still(schedule.now(), Duration{-by.value});
-  clock.advance(schedule.now(), by);
-  set_drift(clock.drift_ppm(), schedule);  // The deadline comes sooner now.
+void SimNode::jump_clock(Host& host, Duration by, Schedule& /*schedule*/) const {
+  host.clock.jump_wall(by);
 }
 
 void Host::resume(Schedule& schedule) {
   if (lasting == LastingFault::frozen) return;
   paused = false;
   awake_since = schedule.now();
-  if (node.store() != nullptr) shuffle_sources(static_cast<u64>(schedule.now().value), backlog);
+  node->reorder_backlog(backlog, schedule.now());
   release_backlog(backlog, schedule);
 }
 
@@ -119,7 +104,7 @@ void Host::stall_disk(VirtualTime until, Schedule& schedule) {
 // A node that refuses its disk, or may do so because of what it has read, is restarted. If rot or a
 // wipe is left, it refuses again.
 void Host::mend_disk(Schedule& schedule) {
-  const bool suspect = disk.has_misled() || node.phase() != node::Phase::running;
+  const bool suspect = disk.has_misled() || node->phase() != node::Phase::running;
   if (!disk.lift_faults()) return;
   given_up = false;
   mended = suspect || !running;

@@ -7,11 +7,12 @@
 
 #include "core/base/state.hpp"
 #include "sim/base/fault_words.hpp"
+#include "sim/base/options.hpp"
 #include "sim/base/time/clock.hpp"
 #include "sim/base/time/schedule.hpp"
 #include "sim/base/versions.hpp"
 #include "sim/disk/disk.hpp"
-#include "sim/world/nodes/hosted_node.hpp"
+#include "sim/world/nodes/sim_node.hpp"
 #include "sim/world/plan/traps.hpp"
 
 namespace snowflk::sim {
@@ -27,7 +28,7 @@ struct DirectoryCopy {
 
 struct Host {
   NodeId id;
-  HostedNode node;  // A stopped node keeps its last state here.
+  Cloned<SimNode> node;
   Clock clock;
   Disk disk;
   Prng entropy;
@@ -65,17 +66,22 @@ struct Host {
   std::vector<Pending> backlog;         // what came while it was paused, in order
   std::vector<Pending> client_backlog;  // These events wait while clients_cut is set.
 
+  /// The node has reported node::Started.
+  void note_start() {
+    has_started = true;
+    began_anew = std::exchange(forgot, false);
+  }
   void set_next_version(i64 next) {
     next_version = next;
     newest_version = std::max(newest_version, next);
   }
   /// Whether the node was last started with an older version of a user's type.
   [[nodiscard]] bool runs_older_type(const WorldOptions& world) const {
-    return node.options().type != world.type;
+    return node->options().type != world.type;
   }
-  /// Whether a stream between the two can come up. Protocol nodes have none.
+  /// Whether a stream between the two can come up.
   [[nodiscard]] bool can_connect(const Host& other) const {
-    return node.is_whole() && running && other.running && understand(version, other.version);
+    return running && other.running && understand(version, other.version);
   }
   /// The crash is the next event, after those that were ordered before.
   void order_crash(const OrderedCrash& crash, Schedule& schedule) const;
@@ -92,9 +98,7 @@ struct Host {
   [[nodiscard]] bool is_deadline_held() const {
     return timers_held && (work_held || deadline != Instant{0});
   }
-  /// The wall clock jumps. A user's store has only the monotonic one, which stands still in place
-  /// of a jump back.
-  void jump_clock(Duration by, Schedule& schedule);
+  void jump_clock(Duration by, Schedule& schedule) { node->jump_clock(*this, by, schedule); }
   void set_deadline(Instant next, Schedule& schedule);
   void set_drift(i64 ppm, Schedule& schedule);
 

@@ -80,24 +80,13 @@ class Lives {
   Trap crash_trapped(const Surroundings& world);
 
  private:
-  void read_directory(const Host& at);
-
   std::vector<Host> hosts_;
   bool restarts_ = true;
   Traps traps_;
   std::optional<Trap> fired_;
   EventId sprung_by_;
-  std::vector<bitcask::FoundFile> files_;  // of the latest boot
-  std::vector<std::byte> ids_;             // likewise
-  SNOWFLK_STATE(hosts_, restarts_, traps_, fired_, sprung_by_, SNOWFLK_NOT_STATE(files_, ids_));
+  BootBuffers found_;  // of the latest boot
+  SNOWFLK_STATE(hosts_, restarts_, traps_, fired_, sprung_by_, SNOWFLK_NOT_STATE(found_));
 };
-
-/// Reads the directory ids, as a driver does before it starts the node.
-std::vector<std::byte> stored_ids(const Disk& disk);
-/// Whether both files with ids may be damaged.
-bool has_damaged_ids(const Disk& disk);
-/// The same, but a world begins with agreed
-/// ids that are on no disk; they are used until the node has written a valid file of ids.
-std::vector<std::byte> read_ids(const Host& at, const Disk& disk, const WorldOptions& world);
 
 }  // namespace snowflk::sim

@@ -29,7 +29,7 @@ bool Membership::is_majority(u32 nodes, std::span<const Host> hosts) const {
     return id.value <= hosts.size() && (nodes >> (id.value - 1) & 1) != 0;
   };
   const auto can_go_on = [&](const Host& at) {
-    const raft::Raft* raft = at.node.raft();
+    const raft::Raft* raft = at.node->raft();
     return !is_given(at.id) || raft == nullptr || raft->configuration_index() <= members_.index ||
            raft->configuration().holds_for_majority(is_given);
   };

@@ -11,7 +11,7 @@
 #include "core/node/api/phase.hpp"
 #include "core/raft/raft.hpp"
 #include "sim/base/random.hpp"
-#include "sim/base/time/time.hpp"
+#include "sim/base/virtual_time.hpp"
 
 namespace snowflk::sim {
 

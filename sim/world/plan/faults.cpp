@@ -3,16 +3,16 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/base/protocol_options.hpp"
+#include "sim/base/system.hpp"
 #include "sim/base/time/clock.hpp"
 #include "sim/world/plan/traps.hpp"
 
 namespace snowflk::sim {
 
-Faults::Faults(u64 seed, u32 nodes, const FaultOptions& options, bool protocol)
+Faults::Faults(u64 seed, u32 nodes, const FaultOptions& options, const System& system)
     : options_(options),
       nodes_(nodes),
-      protocol_(protocol),
+      system_(&system),
       rot_(stream_of(seed, 0, Stream::rot)),
       healing_(stream_of(seed, 0, Stream::healing)) {
   for (unsigned kind = 0; kind < kFaultClassCount; ++kind) {
@@ -85,7 +85,7 @@ std::optional<Fault> Faults::draw(u64 argument, NodeId leader, Schedule& schedul
 }
 
 u32 Faults::aimed_weight(const FaultRow& row, NodeId target) const {
-  if (protocol_ && !hits_protocol_nodes(row.kind)) return 0;
+  if (!system_->supports(row.kind)) return 0;
   if (row.aimed != 0) return row.aimed;
   if (row.kind == FaultClass::aimed || !enabled(row.kind)) return 0;
   return row.hits != Hits::damaged_node || std::ranges::count(rotten_, target) != 0 ? 1 : 0;
@@ -220,13 +220,9 @@ void Faults::draw_swizzle(Class& of, Fault& fault) const {
 // of many syncs.
 void Faults::draw_effect_crash(Class& of, Fault& fault) const {
   constexpr Duration kWaitMean = seconds(1);
-  const auto is_of_raft = [](std::string_view effect) {
-    return effect == "sync" || effect.starts_with("request_vote") ||
-           effect.starts_with("append_entries");
-  };
   do {
     fault.effect = static_cast<u32>(of.place.below(kEffectCount));
-  } while (protocol_ && !is_of_raft(effect_name(fault.effect)));
+  } while (!system_->has_effect(effect_name(fault.effect)));
   fault.nth = static_cast<u32>(1 + of.place.below(8));
   fault.before = of.place.chance({1, 2});
   fault.crash = of.place.chance({1, 2}) ? CrashKind::machine : CrashKind::process;

@@ -43,8 +43,7 @@ struct Fault {
 class Faults {
  public:
   Faults() = default;
-  /// `protocol`: the nodes are protocol nodes.
-  Faults(u64 seed, u32 nodes, const FaultOptions& options, bool protocol = false);
+  Faults(u64 seed, u32 nodes, const FaultOptions& options, const System& system = full_system());
 
   /// Schedules the first fault of each class that is on.
   void begin(Schedule& schedule);
@@ -105,7 +104,7 @@ class Faults {
 
   FaultOptions options_;
   u32 nodes_ = 0;
-  bool protocol_ = false;
+  const System* system_ = nullptr;
   bool stopped_ = false;
   bool is_scripted_ = false;
   Class classes_[kFaultClassCount];
@@ -114,7 +113,7 @@ class Faults {
   std::vector<NodeId> rotten_;    // the nodes whose disks may be damaged, drawn at the start
   Prng rot_;
   Prng healing_;
-  SNOWFLK_STATE(options_, nodes_, SNOWFLK_NOT_STATE(protocol_), stopped_, is_scripted_, classes_,
+  SNOWFLK_STATE(options_, nodes_, SNOWFLK_NOT_STATE(system_), stopped_, is_scripted_, classes_,
                 counts_, down_times_, rotten_, rot_, healing_);
 };
 

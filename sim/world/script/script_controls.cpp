@@ -4,14 +4,13 @@ namespace snowflk::sim {
 namespace {
 
 /// Where that byte of the payload lies; nothing: it is not durable, or there is none.
-std::optional<bitcask::RecordLocation> place_of(const node::Node& node, LogIndex index, u64 byte) {
-  const bitcask::Store& store = node.store();
+std::optional<bitcask::RecordLocation> place_of(const SimNode& node, LogIndex index, u64 byte) {
   const raft::Raft* raft = node.raft();
   if (raft == nullptr || index < raft->log().first_index()) return std::nullopt;
-  if (index > store.durable_index()) return std::nullopt;
+  if (index > node.durable_index()) return std::nullopt;
   if (byte >= raft->log().entry(index).size) return std::nullopt;
-  bitcask::RecordLocation place = store.record_location(index, 0, 1);
-  place.offset += byte;
+  auto place = node.locate(index);
+  if (place) place->offset += byte;
   return place;
 }
 
@@ -77,7 +76,7 @@ void ScriptControls::leave_out(NodeId id, LastingFault fault) {
 void ScriptControls::hold_timers(NodeId id, bool held, bool with_work) {
   Host& at = world_.host(id);
   at.timers_held = held;
-  at.work_held = held && (with_work || !at.node.is_whole());
+  at.work_held = held && (with_work || !at.node->yields_between_tasks());
   at.wake_at = kEndOfTime;
   if (at.running) at.set_deadline(at.deadline, world_.schedule());
 }
@@ -153,7 +152,7 @@ void ScriptControls::deliver(u64 held, bool keep_copy, const Spoiling& spoiling)
 
 bool ScriptControls::hear_stream(NodeId id, NodeId peer, bool up) {
   if (!world_.is_up(id)) return false;
-  const bool can_connect = world_.host(id).can_connect(world_.host(peer));
+  const bool can_connect = world_.can_connect(id, peer);
   return world_.links().streams().hear(id, peer, up, can_connect, world_.schedule(), {});
 }
 
@@ -196,16 +195,16 @@ void ScriptControls::fill_disk(NodeId id, bool full) {
 }
 
 bool ScriptControls::rot_entry(NodeId id, LogIndex index, u64 byte) {
-  const auto here = place_of(world_.node(id), index, byte);
+  const auto here = place_of(*world_.host(id).node, index, byte);
   return here && disk(id).rot_at(file_of(*here), here->offset);
 }
 
 bool ScriptControls::blemish_entry(NodeId id, SectorFaultKind kind, LogIndex index, LogIndex other,
                                    bool once) {
-  const auto here = place_of(world_.node(id), index, 0);
+  const auto here = place_of(*world_.host(id).node, index, 0);
   if (!here) return false;
   if (kind == SectorFaultKind::misdirected_read || kind == SectorFaultKind::misdirected_write) {
-    const auto there = place_of(world_.node(id), other, 0);
+    const auto there = place_of(*world_.host(id).node, other, 0);
     return there &&
            disk(id).misdirect(kind, file_of(*here), here->offset, file_of(*there), there->offset);
   }

@@ -33,10 +33,8 @@ class ScriptControls {
   /// The node crashes at a named effect, and does not come back by itself.
   void arm_trap(const Trap& trap) { world_.lives().traps().arm(trap); }
   void take_away(const Trap& trap) { world_.lives().traps().take_away(trap); }
-  /// For sim/world/faults/tampering.hpp.
+  /// For the faults that only one system has.
   Host& host(NodeId id) { return world_.host(id); }
-  /// `id` goes on as `node`. REQUIRES: its options are those of the node that is there.
-  void put_node(NodeId id, const node::Node& node) { world_.host(id).node.whole() = node; }
   /// `id` stays in `fault` from now on, also when the others are healed. REQUIRES: `fault` is not
   /// none.
   void leave_out(NodeId id, LastingFault fault);

@@ -4,7 +4,8 @@
 #include <map>
 
 #include "sim/check/node/frame_reading.hpp"
-#include "sim/check/storage/disk_rules.hpp"
+#include "sim/systems/full/check/storage/disk_rules.hpp"
+#include "sim/systems/full/node/full_node.hpp"
 #include "sim/world/script/script_controls.hpp"
 #include "tests/catch.hpp"
 
@@ -165,9 +166,9 @@ TEST_CASE("a node that is two versions ahead takes no part, and the others conti
   const Made made = run(world, seconds(5));
   CHECK(made.newer + made.older == 0);
   CHECK(made.refused.contains(wire::FrameFault::version));
-  CHECK(world.node(NodeId{3}).raft()->commit_index().value == 0);
+  CHECK(full_node(world, NodeId{3}).raft()->commit_index().value == 0);
   REQUIRE_FALSE(world.leader().nobody());
-  CHECK(world.node(world.leader()).raft()->commit_index().value > 50);
+  CHECK(full_node(world, world.leader()).raft()->commit_index().value > 50);
 }
 
 TEST_CASE("a node that is upgraded by hand has its new version from its next start on") {
@@ -207,7 +208,8 @@ TEST_CASE("drawn upgrades reach every allowed version, and all nodes still under
     run(world, seconds(3));
     for (const NodeId id : world.nodes()) {
       met[world.host(id).version] += 1;
-      CHECK(world.node(id).applied_index() == world.node(world.leader()).raft()->commit_index());
+      CHECK(full_node(world, id).applied_index() ==
+            full_node(world, world.leader()).raft()->commit_index());
     }
     answers += answers_of(world);
   }

@@ -8,16 +8,17 @@
 namespace snowflk::sim::testing {
 
 struct CheckedRun {
-  explicit CheckedRun(const WorldOptions& options) : world(options), checks(options) {}
+  explicit CheckedRun(const WorldOptions& options)
+      : world(options), checks(options.system->make_checks(options)) {}
 
   World world;
-  Checks checks;
+  Cloned<Checks> checks;
 
   /// False: a promise was broken.
   bool run_until(VirtualTime end) {
     while (const auto record = world.step(end)) {
-      if (record->stepped) checks.observe(world, *record);
-      if (checks.violation()) return false;
+      if (record->stepped) checks->observe(world, *record);
+      if (checks->violation()) return false;
     }
     return true;
   }
@@ -26,16 +27,16 @@ struct CheckedRun {
   /// Runs the faults, and after the healing goes on until the clients are done, for at most
   /// converge_within.
   const std::optional<Violation>& run() {
-    if (!run_for(world.options().chaos)) return checks.violation();
-    checks.look(world);
+    if (!run_for(world.options().chaos)) return checks->violation();
+    checks->look(world);
     world.heal();
     world.limit_operations(5 * world.options().workload.clients);
     const VirtualTime limit = world.now() + world.options().converge_within;
     while (world.now() < limit && !world.clients().done()) {
-      if (!run_for(milliseconds(50))) return checks.violation();
+      if (!run_for(milliseconds(50))) return checks->violation();
     }
-    checks.finish(world);
-    return checks.violation();
+    checks->finish(world);
+    return checks->violation();
   }
 };
 

@@ -2,8 +2,9 @@
 #include "sim/check/checks.hpp"
 
 #include "sim/check/clients/log_replay.hpp"
-#include "sim/check/state/keydir_matches_map.hpp"
 #include "sim/swarm/swarm.hpp"
+#include "sim/systems/full/check/state/keydir_matches_map.hpp"
+#include "sim/systems/full/node/full_node.hpp"
 #include "tests/catch.hpp"
 #include "tests/sim/check/checked_run.hpp"
 
@@ -20,7 +21,7 @@ TEST_CASE("worlds of the swarm keep all promises") {
     INFO("seed " << seed << ": " << (violation ? violation->property : "") << ": "
                  << (violation ? violation->sentence : ""));
     CHECK_FALSE(violation);
-    entries += run.world.node(NodeId{1}).applied_index().value;
+    entries += full_node(run.world, NodeId{1}).applied_index().value;
   }
   CHECK(entries > 500);
 }
@@ -34,7 +35,7 @@ TEST_CASE("a node whose keys differ from those of the log is found") {
   CHECK_FALSE(run.run());
   const Host& host = std::as_const(run.world).host(NodeId{1});
   Model::Map map;
-  host.node.whole().replica().records().for_each(
+  full_node(host).replica().records().for_each(
       [&](Bytes key, const bitcask::Found&) { map.emplace(as_text(key), "nothing of the kind"); });
   REQUIRE_FALSE(map.empty());
   CHECK(keydir_matches_map(host, map, Instant{})->property == "keydir_matches_map");

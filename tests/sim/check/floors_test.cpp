@@ -12,11 +12,11 @@ TEST_CASE("each property judges at least its floor of the worlds that have its f
   swarm.generator = kGeneratorVersion;
   OutcomeCounts counts;
   // With a low floor, a hundred worlds have so few cases that chance would decide.
-  std::array<u64, kJudgedNames.size()> sample{};
+  std::array<u64, kCountedProperties.size()> sample{};
   for (std::size_t at = 0; at < sample.size(); ++at) {
     sample[at] = counts.row(at).floor_percent < 10 ? 200 : 100;
   }
-  std::array<u64, kJudgedNames.size()> worlds{};
+  std::array<u64, kCountedProperties.size()> worlds{};
   for (u64 seed = 1; seed <= 20'000; ++seed) {
     const WorldOptions options = scenario::run_options(swarm, seed);
     const Outcomes unrun = outcomes_of({}, options, "");
@@ -45,9 +45,9 @@ TEST_CASE("each property judges at least its floor of the worlds that have its f
 
 TEST_CASE("a property has held, is broken, or has the first excuse that its check gave") {
   Judged judged;
-  judged.excuse("rest", Excuse::no_majority);
-  judged.excuse("rest", Excuse::not_at_rest);
-  judged.excuse("memory", Excuse::not_at_rest);
+  judged.skip("rest", SkipReason::no_majority);
+  judged.skip("rest", SkipReason::not_at_rest);
+  judged.skip("memory", SkipReason::not_at_rest);
   judged.note("memory");
   const auto outcome = [&](Property property, std::string_view broken = "") {
     return outcomes_of(judged, WorldOptions{}, broken)[property.index];

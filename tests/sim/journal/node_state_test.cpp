@@ -1,6 +1,7 @@
 #include "sim/journal/node_state.hpp"
 
 #include "sim/swarm/swarm.hpp"
+#include "sim/systems/full/node/full_node.hpp"
 #include "sim/world/script/script_controls.hpp"
 #include "tests/catch.hpp"
 
@@ -13,15 +14,15 @@ using Saved = std::vector<std::vector<std::byte>>;
 /// Replaces each node that is up by one that was made from its saved state.
 void reload(World& world, Saved& saved) {
   for (const NodeId id : world.nodes()) {
-    if (!world.is_up(id) || world.node(id).is_recovering()) continue;
+    if (!world.is_up(id) || full_node(world, id).is_recovering()) continue;
     std::vector<std::byte>& bytes = saved.emplace_back();
-    save(world.node(id), bytes);
-    node::Node loaded{world.node(id).options()};
+    save(full_node(world, id), bytes);
+    node::Node loaded{full_node(world, id).options()};
     REQUIRE(load(bytes, loaded));
     std::vector<std::byte> again;
     save(loaded, again);
     REQUIRE(again == bytes);
-    ScriptControls{world}.put_node(id, loaded);
+    full_node(world.host(id)) = loaded;
   }
 }
 
@@ -50,13 +51,13 @@ TEST_CASE("bytes that are no state of a node are refused") {
   while (world.step(VirtualTime{seconds(1).value})) {
   }
   std::vector<std::byte> saved;
-  save(world.node(NodeId{1}), saved);
+  save(full_node(world, NodeId{1}), saved);
   for (const std::size_t size : {std::size_t{0}, saved.size() / 2, saved.size() - 1}) {
-    node::Node loaded{world.node(NodeId{1}).options()};
+    node::Node loaded{full_node(world, NodeId{1}).options()};
     CHECK_FALSE(load(Bytes{saved}.first(size), loaded));
   }
   saved.push_back({});
-  node::Node loaded{world.node(NodeId{1}).options()};
+  node::Node loaded{full_node(world, NodeId{1}).options()};
   CHECK_FALSE(load(saved, loaded));
 }
 

@@ -1,7 +1,8 @@
 #include "sim/base/options.hpp"
 #include "sim/journal/journal.hpp"
 #include "sim/swarm/swarm.hpp"
-#include "sim/world/events/effects_digest.hpp"
+#include "sim/systems/full/node/journal_replay.hpp"
+#include "sim/world/effects_digest.hpp"
 #include "sim/world/world.hpp"
 #include "tests/catch.hpp"
 #include "tests/support/cases.hpp"
@@ -45,7 +46,7 @@ std::string recorded(u64 wrong = UINT64_MAX) {
 World repeated(const std::string& file) {
   const auto recording = Recording::read(file, kv::key_value_type());
   REQUIRE(recording);
-  auto world = World::repeating(*recording);
+  auto world = replay_world(*recording);
   REQUIRE(world);
   while (world->step()) {
   }
@@ -97,7 +98,7 @@ std::vector<Journalled> journals_of(const WorldOptions& options, NodeId id) {
     if (at.id != id) return;
     std::vector<std::byte> payload;
     if (std::holds_alternative<node::Booted>(input)) {
-      append_head({.build = "test", .type = {}, .options = at.node.options()}, payload);
+      append_head({.build = "test", .type = {}, .options = at.node->options()}, payload);
       put(journals.emplace_back().file, std::exchange(payload, {}));
     }
     append_step(short_digest(journals.back().effects), at.clock.now(world.now()), input, payload);

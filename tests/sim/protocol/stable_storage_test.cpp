@@ -1,5 +1,5 @@
 // What a crash leaves of the writes of a protocol node.
-#include "sim/protocol/stable_storage.hpp"
+#include "sim/systems/light/stable_storage.hpp"
 
 #include <set>
 

@@ -4,8 +4,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "sim/base/user/store_claims.hpp"
 #include "sim/hunt/recipe.hpp"
+#include "sim/systems/user_store/store_claims.hpp"
 #include "tests/sim/scenario/scenario_of.hpp"
 
 namespace snowflk::sim {
@@ -83,7 +83,7 @@ std::string noticed_within(const stores::Survives& survives) {
     hunt::Recipe recipe{.protocol = true, .seed = seed};
     if (seed % 2 == 0) recipe.changes.push_back({hunt::change_rows()[seed / 2 % 6].letter, seed});
     recipe.forks.push_back({.event = 50, .seed = seed, .fault_at = 1});
-    const auto result = claiming.run(scenario_text({.raft = &claiming.tested}, recipe));
+    const auto result = claiming.run(scenario_text({.user_code = &claiming.tested}, recipe));
     CAPTURE(seed, result.violation.value().sentence, result.violation.value().details);
     CHECK(result.violation.value().property == "convergence");  // It answers nobody.
     CHECK(!result.exceeds_model);

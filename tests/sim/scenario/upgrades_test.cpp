@@ -8,6 +8,7 @@
 #include "sim/search/record.hpp"
 #include "sim/search/rewrites.hpp"
 #include "sim/search/shrink.hpp"
+#include "sim/systems/full/node/full_node.hpp"
 #include "sim/timeline/scene.hpp"
 #include "tests/sim/story/teller.hpp"
 
@@ -124,8 +125,9 @@ class Watching final : public Watcher {
   void ended(const World& world) override {
     for (const NodeId id : world.nodes()) {
       versions.push_back(world.host(id).version);
-      commits.push_back(
-          world.node(id).raft() == nullptr ? 0 : world.node(id).raft()->commit_index().value);
+      commits.push_back(full_node(world, id).raft() == nullptr
+                            ? 0
+                            : full_node(world, id).raft()->commit_index().value);
     }
   }
   u64 newer = 0;

@@ -49,7 +49,7 @@ class Watching final : public scenario::Watcher {
       traces.sectors_at_risk.push_back(host.disk.counters().sectors_at_risk);
       traces.used_bytes.push_back(host.disk.used_bytes());
       short_reads += host.disk.counters().short_reads;
-      const raft::Raft* raft = host.node.raft();
+      const raft::Raft* raft = host.node->raft();
       traces.commits.push_back(raft == nullptr ? 0 : raft->commit_index().value);
     }
   }

@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "sim/swarm/swarm.hpp"
+#include "sim/systems/full/node/full_node.hpp"
 #include "sim/world/world.hpp"
 #include "tests/catch.hpp"
 
@@ -77,7 +78,7 @@ TEST_CASE("the lines for TLC contain all variables of all servers") {
     }
     CHECK(actions.contains("BecomeLeader"));
     for (const NodeId id : world.nodes()) {
-      const raft::Raft* raft = world.node(id).raft();
+      const raft::Raft* raft = full_node(world, id).raft();
       if (!world.is_up(id) || raft == nullptr) continue;
       INFO("seed " << seed << " node " << id.value);
       const Told& told = servers[id.value];

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "sim/swarm/swarm.hpp"
+#include "sim/systems/full/node/full_node.hpp"
 #include "sim/world/state.hpp"
 #include "tests/catch.hpp"
 #include "tests/sim/check/checked_run.hpp"
@@ -41,7 +42,7 @@ std::size_t answered(const World& world) {
 }
 
 LogIndex commit_of(const World& world, u32 id) {
-  const raft::Raft* raft = world.node(NodeId{id}).raft();
+  const raft::Raft* raft = full_node(world, NodeId{id}).raft();
   return raft == nullptr ? LogIndex{} : raft->commit_index();
 }
 
@@ -68,7 +69,7 @@ TEST_CASE("A quiet cluster elects one leader and answers every operation once it
   CHECK(commit_of(world, 1).value > 20);
   CHECK(commit_of(world, 1) == commit_of(world, 2));
   CHECK(commit_of(world, 2) == commit_of(world, 3));
-  CHECK(world.node(NodeId{1}).state_digest() == world.node(NodeId{2}).state_digest());
+  CHECK(full_node(world, NodeId{1}).state_digest() == full_node(world, NodeId{2}).state_digest());
 }
 
 TEST_CASE("Equal seeds give equal digests, and different seeds give different ones") {
@@ -119,10 +120,10 @@ TEST_CASE("A leader that is cut off is replaced, and follows when its links are 
   const NodeId fresh = world.leader();
   REQUIRE_FALSE(fresh.nobody());
   CHECK(fresh != old);
-  CHECK(world.node(old).raft()->role() != raft::Role::leader);  // check-quorum
+  CHECK(full_node(world, old).raft()->role() != raft::Role::leader);  // check-quorum
   ScriptControls{world}.mend_all();
   run_for(world, seconds(2));
-  CHECK(world.node(old).raft()->leader() == world.leader());
+  CHECK(full_node(world, old).raft()->leader() == world.leader());
 }
 
 TEST_CASE("Committed entries survive a power cut of all machines") {
@@ -273,7 +274,7 @@ TEST_CASE("A node starts with the log, the term and the vote that it is given") 
   ScriptControls{world}.hold_timers(NodeId{1}, true);
   ScriptControls{world}.isolate(NodeId{1});
   run_for(world, milliseconds(100));
-  const raft::Raft* raft = world.node(NodeId{1}).raft();
+  const raft::Raft* raft = full_node(world, NodeId{1}).raft();
   REQUIRE(raft != nullptr);
   CHECK(raft->hard_state().current_term == Term{4});
   CHECK(raft->hard_state().voted_for == NodeId{2});
@@ -312,7 +313,7 @@ TEST_CASE("A node that finds rot in its log refuses to serve, and the others con
   REQUIRE(ScriptControls{world}.rot_entry(victim, LogIndex{3}));
   ScriptControls{world}.crash(victim, CrashKind::machine, Unsynced::lost, true);
   run_for(world, seconds(5));
-  CHECK(world.node(victim).phase() == node::Phase::refusing);
+  CHECK(full_node(world, victim).phase() == node::Phase::refusing);
   CHECK(answered(world) > 0);
   CHECK_FALSE(world.leader().nobody());
 }
@@ -359,7 +360,7 @@ TEST_CASE("Fifty worlds of the swarm run, heal and answer their clients") {
     if (world.size() == 1 && world.options().faults.rot_nodes_max != 0) continue;
     u32 out = 0;
     for (u32 id = 1; id <= world.size(); ++id) {
-      const bool refuses = world.node(NodeId{id}).phase() == node::Phase::refusing;
+      const bool refuses = full_node(world, NodeId{id}).phase() == node::Phase::refusing;
       if (refuses || std::as_const(world).host(NodeId{id}).given_up) out += 1;
     }
     CHECK(out * 2 < world.size());

@@ -42,8 +42,9 @@ void print_list(const Target& target, const Catalogue& catalogue, Output& out) {
     out.line(name + story_within(listed.loaded.scenario.story, kColumns - name.size()));
   }
   out.line("");
-  if (!catalogue.left_out.empty())
+  if (!catalogue.left_out.empty()) {
     out.line(sim::story::wrapped(left_out_sentence(target, catalogue)));
+  }
   out.line(fmt::format("To run one: {} sim run NAME", program_name()));
 }
 

@@ -9,6 +9,7 @@
 #include "sim/host/base/files.hpp"
 #include "sim/host/run/run_files.hpp"
 #include "sim/journal/journal.hpp"
+#include "sim/systems/full/node/journal_replay.hpp"
 #include "tools/cli/base/overwriting.hpp"
 #include "tools/cli/replay/event_finder.hpp"
 
@@ -44,7 +45,7 @@ std::expected<Opened, std::string> open_journal(const Target& target, const std:
     complain(fmt::format("{}: damaged or cut off at byte {}: the last {} bytes are not read", file,
                          damage->at, damage->bytes));
   }
-  auto world = sim::World::repeating(*recording);
+  auto world = sim::replay_world(*recording);
   if (!world) return std::unexpected{file + ": " + world.error()};
   return Opened{.world = std::move(*world), .is_whole = !(*recording)->damage()};
 }
@@ -94,7 +95,7 @@ Exit verdict(const JournalReplay& wanted, const Finished& run, bool is_whole, Ou
 
 Exit write_page(const Target& target, const JournalReplay& wanted, Opened& opened) {
   if (const auto lost = overwriting({{"--page", wanted.page}}, wanted.file)) return refuse(*lost);
-  if (opened.world.replay().numbers().size() > UINT8_MAX) {
+  if (opened.world.replay().numbers.size() > UINT8_MAX) {
     return refuse("--page: a page shows at most 255 nodes, and this journal names more");
   }
   const auto loaded =

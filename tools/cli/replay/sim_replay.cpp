@@ -122,8 +122,9 @@ Exit replay_trace(const Loaded& loaded, const RunIdentity& identity, std::string
   Output out;
   Comparer comparer{events};
   const Finished run = run_shown(loaded, identity.seed, &comparer);
-  if (!comparer.difference().empty())
+  if (!comparer.difference().empty()) {
     return diverged(loaded.target, identity, comparer.difference(), out);
+  }
   std::string_view rest = comparer.rest();
   const std::string_view last = take_line(rest);
   const auto ending = sim::trace_file::parse_ending(last);
@@ -141,8 +142,9 @@ Exit replay_trace(const Loaded& loaded, const RunIdentity& identity, std::string
         out);
   }
   if (!ending) complain("the trace has no ending; all its events are equal");
-  if (const std::string note = note_on_identity(loaded.target, identity); !note.empty())
+  if (const std::string note = note_on_identity(loaded.target, identity); !note.empty()) {
     complain(note);
+  }
   return print_result(loaded, run, json, out);
 }
 
@@ -328,8 +330,9 @@ void add_sim_replay(CLI::App& sim, Action& action) {
       return replay_journal(target,
                             {arguments->file, at, arguments->find, arguments->written.page});
     }
-    if (!arguments->find.empty())
+    if (!arguments->find.empty()) {
       return find(target, arguments->file, arguments->seed, arguments->find);
+    }
     if (!at.at.empty() || at.walk) return show(target, arguments->file, arguments->seed, at);
     if (!arguments->written.chain.empty() || !arguments->written.page.empty()) {
       return write_files(target, arguments->file, arguments->seed, arguments->written);

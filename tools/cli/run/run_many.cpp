@@ -95,8 +95,9 @@ OrExit<Loaded> swarm_of(const Target& target, const SwarmArguments& arguments) {
     return std::unexpected(
         refuse(fmt::format("--mode: protocol nodes cannot replicate {}", target.name())));
   }
-  if (sim::draws(arguments.generator, mode))
+  if (sim::draws(arguments.generator, mode)) {
     return swarm_scenario(target, mode, arguments.generator);
+  }
   return std::unexpected(refuse(fmt::format("--generator: version {} has no mode \"{}\"",
                                             arguments.generator, name_of(mode))));
 }

@@ -14,7 +14,7 @@
 #include "sim/host/base/build_id.hpp"
 #include "sim/journal/journal.hpp"
 #include "sim/journal/node_state.hpp"
-#include "sim/world/events/effects_digest.hpp"
+#include "sim/world/effects_digest.hpp"
 
 namespace snowflk::tools {
 namespace {

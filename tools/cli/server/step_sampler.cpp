@@ -14,6 +14,7 @@
 #include "sim/page/node_facts.hpp"
 #include "sim/story/actor.hpp"
 #include "sim/story/phrases.hpp"
+#include "sim/systems/full/node/full_node.hpp"
 
 namespace snowflk::tools {
 namespace {
@@ -51,8 +52,11 @@ struct StepPhrases {
 };
 
 StepPhrases phrases_of(const node::Node& node, const node::Effects& effects) {
-  const sim::story::Actor actor{
-      .node = node.options().self, .term = {}, .raft = sim::view_of(node.raft()), .state = &node};
+  const sim::story::Actor actor{.node = node.options().self,
+                                .term = {},
+                                .raft = sim::view_of(node.raft()),
+                                .core = node.raft(),
+                                .state_differs = sim::status_of(node).state_differs};
   StepPhrases phrases;
   for (const node::Event& event : effects.events) {
     if (is_one_of<raft::Event, raft::EntriesAppended>(event)) {
@@ -149,8 +153,9 @@ void StepSampler::after(const node::Node& node, const node::Effects& effects) {
   const bool waits = raft != nullptr && raft->role() != raft::Role::leader;
   const Instant election = waits ? raft->deadline() : kNever;
   const bool refuses = node.phase() == node::Phase::refusing;
-  const sim::page::NodeFacts row = sim::page::facts_of(
-      node, refuses ? sim::story::Standing::refusing : sim::story::standing_of(node));
+  const sim::page::NodeFacts row =
+      sim::page::facts_of(raft, sim::status_of(node),
+                          refuses ? sim::story::Standing::refusing : sim::standing_of(node));
   const bool turns = last_.node == 0 || row.standing != last_.row.standing;
   const Instant lease = sim::page::lease_end(raft, now_);
   const bool differs = row != last_.row || lease != last_.lease || election != last_.election;

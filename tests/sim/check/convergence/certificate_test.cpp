@@ -1,8 +1,10 @@
 // Which nodes may refuse, and what proves that a cluster cannot go on.
 #include "sim/check/convergence/certificate.hpp"
 
-#include "sim/check/storage/refusals.hpp"
 #include "sim/scenario/run/run.hpp"
+#include "sim/systems/full/check/storage/refusals.hpp"
+#include "sim/systems/full/node/full_node.hpp"
+#include "sim/systems/raft/raft_checks.hpp"
 #include "sim/world/script/script_controls.hpp"
 #include "tests/catch.hpp"
 #include "tests/sim/check/checked_run.hpp"
@@ -50,7 +52,7 @@ TEST_CASE("rot excuses a node that refuses, and enough such nodes excuse a clust
   CheckedRun run{small_world()};
   REQUIRE(run.run_for(seconds(3)));
   const auto why = [&] {
-    const CommittedLog& committed = run.checks.committed_log();
+    const CommittedLog& committed = committed_log_of(*run.checks);
     return why_invalid(certify(run.world, committed), run.world, committed);
   };
   CHECK(why() == "the other 3 of 3 nodes are a majority");
@@ -61,10 +63,10 @@ TEST_CASE("rot excuses a node that refuses, and enough such nodes excuse a clust
   CHECK(why() == "the other 2 of 3 nodes are a majority");
 
   const CheckedRun stuck = two_of_three_refuse();
-  const Certificate certificate = certify(stuck.world, stuck.checks.committed_log());
-  CHECK_FALSE(why_invalid(certificate, stuck.world, stuck.checks.committed_log()));
+  const Certificate certificate = certify(stuck.world, committed_log_of(*stuck.checks));
+  CHECK_FALSE(why_invalid(certificate, stuck.world, committed_log_of(*stuck.checks)));
   CHECK(certificate.holders == std::vector<NodeId>{NodeId{3}});
-  CHECK(certificate.entry == stuck.world.node(NodeId{3}).applied_index());
+  CHECK(certificate.entry == full_node(stuck.world, NodeId{3}).applied_index());
   CHECK(certificate.missing == LogIndex{});
   CHECK(certificate.refusals[0].damages.size() == 1);
   CHECK(print(certificate).starts_with("no majority is possible: 2 of 3 nodes refuse; entry "));
@@ -72,11 +74,13 @@ TEST_CASE("rot excuses a node that refuses, and enough such nodes excuse a clust
 
 TEST_CASE("damage elsewhere on the disk is no excuse") {
   CheckedRun run = two_of_three_refuse();
-  Certificate certificate = certify(run.world, run.checks.committed_log());
+  Certificate certificate = certify(run.world, committed_log_of(*run.checks));
   // Damage in another file, or damage that never happened, does not explain the refusal.
   const DiskDamage real = certificate.refusals[0].damages[0];
   DiskDamage& claimed = certificate.refusals[0].damages[0];
-  const auto why = [&] { return why_invalid(certificate, run.world, run.checks.committed_log()); };
+  const auto why = [&] {
+    return why_invalid(certificate, run.world, committed_log_of(*run.checks));
+  };
   claimed.offset += 1;
   CHECK(why()->starts_with("n1 does not refuse because of this damage"));
   claimed = real;
@@ -93,11 +97,11 @@ TEST_CASE("damage elsewhere on the disk is no excuse") {
 
 TEST_CASE("every claim of a certificate is checked against the world") {
   const CheckedRun run = two_of_three_refuse();
-  const Certificate certificate = certify(run.world, run.checks.committed_log());
+  const Certificate certificate = certify(run.world, committed_log_of(*run.checks));
   const auto why = [&](auto change) {
     Certificate changed = certificate;
     change(changed);
-    return why_invalid(changed, run.world, run.checks.committed_log()).value_or("valid");
+    return why_invalid(changed, run.world, committed_log_of(*run.checks)).value_or("valid");
   };
   CHECK(why([](Certificate&) {}) == "valid");
   CHECK(why([](Certificate& c) { c.nodes = 4; }) == "it is about a cluster of another size");
@@ -133,11 +137,11 @@ TEST_CASE("a certificate also claims which nodes are left out, and that is check
   spoil_all_but(run, NodeId{3});
   ScriptControls{run.world}.leave_out(NodeId{3}, LastingFault::deaf);
   REQUIRE(run.run_for(Duration{0}));
-  const Certificate certificate = certify(run.world, run.checks.committed_log());
+  const Certificate certificate = certify(run.world, committed_log_of(*run.checks));
   const auto why = [&](auto change) {
     Certificate changed = certificate;
     change(changed);
-    return why_invalid(changed, run.world, run.checks.committed_log()).value_or("valid");
+    return why_invalid(changed, run.world, committed_log_of(*run.checks)).value_or("valid");
   };
   REQUIRE(certificate.left_out.size() == 1);
   CHECK(certificate.holders.empty());
@@ -161,8 +165,8 @@ TEST_CASE("a certificate names the first committed entry that no participating n
   ScriptControls{run.world}.isolate(behind);
   REQUIRE(run.run_for(seconds(1)));
   spoil_all_but(run, behind);
-  const CommittedLog& committed = run.checks.committed_log();
-  const LogIndex held = run.world.node(behind).raft()->log().last_index();
+  const CommittedLog& committed = committed_log_of(*run.checks);
+  const LogIndex held = full_node(run.world, behind).raft()->log().last_index();
   Certificate certificate = certify(run.world, committed);
   REQUIRE(held.next() < certificate.entry);
   CHECK(certificate.missing == held.next());

@@ -1,7 +1,8 @@
-#include "sim/check/node/bounded_steps.hpp"
+#include "sim/systems/full/check/node/bounded_steps.hpp"
 
 #include "core/machine/reply.hpp"
 #include "core/node/node.hpp"
+#include "sim/systems/full/node/full_node.hpp"
 #include "sim/world/world.hpp"
 #include "tests/catch.hpp"
 
@@ -12,9 +13,9 @@ namespace {
 class Step {
  public:
   Step() : world_(one_node()) {
-    while (world_.node(NodeId{1}).phase() != node::Phase::running) REQUIRE(world_.step());
+    while (full_node(world_, NodeId{1}).phase() != node::Phase::running) REQUIRE(world_.step());
     view_.node = NodeId{1};
-    view_.state = &world_.node(NodeId{1});
+    view_.state = &full_node(world_, NodeId{1});
     view_.clock = Instant{1'000};
     view_.deadline = Instant{2'000};
   }

@@ -1,4 +1,4 @@
-#include "sim/check/node/clean_stops.hpp"
+#include "sim/systems/full/check/node/clean_stops.hpp"
 
 #include "core/machine/reply.hpp"
 #include "tests/catch.hpp"

@@ -1,4 +1,4 @@
-#include "sim/check/raft/election_patience.hpp"
+#include "sim/systems/core_raft/election_patience.hpp"
 
 #include "core/wire/frame.hpp"
 #include "tests/catch.hpp"

@@ -1,13 +1,13 @@
 // The checks of Figure 3, and of what nodes promise. Each one finds the violation that it is for,
 // and accepts correct behaviour, however odd it looks.
 #include "sim/check/raft/election_safety.hpp"
-#include "sim/check/raft/figure2_rules.hpp"
 #include "sim/check/raft/leader_append_only.hpp"
 #include "sim/check/raft/leader_completeness.hpp"
 #include "sim/check/raft/log_matching.hpp"
+#include "sim/check/raft/promises_kept.hpp"
 #include "sim/check/raft/state_machine_safety.hpp"
-#include "sim/check/state/state_digest.hpp"
-#include "sim/check/storage/promises_kept.hpp"
+#include "sim/systems/core_raft/figure2_rules.hpp"
+#include "sim/systems/full/check/state/state_digest.hpp"
 #include "tests/catch.hpp"
 #include "tests/sim/check/step_script.hpp"
 

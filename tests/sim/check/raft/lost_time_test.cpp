@@ -1,6 +1,7 @@
-#include "sim/check/raft/lost_time.hpp"
+#include "sim/systems/core_raft/lost_time.hpp"
 
 #include "core/wire/frame.hpp"
+#include "sim/systems/full/node/full_node.hpp"
 #include "sim/world/world.hpp"
 #include "tests/catch.hpp"
 
@@ -29,10 +30,10 @@ StepView view_of(const World& world, NodeId node) {
   StepView view;
   view.node = node;
   view.at = Instant{world.now().value};
-  view.state = &world.node(node);
-  view.raft = world.node(node).raft();
-  view.term = world.node(node).raft()->hard_state().current_term;
-  view.log = &world.node(node).raft()->log();
+  view.state = &full_node(world, node);
+  view.raft = full_node(world, node).raft();
+  view.term = full_node(world, node).raft()->hard_state().current_term;
+  view.log = &full_node(world, node).raft()->log();
   return view;
 }
 
@@ -84,7 +85,8 @@ TEST_CASE("a granted pre-vote that delays the node's own election is found") {
   const World before = with_leader();
   const NodeId follower = follower_in(before);
   World after = before;
-  while (after.node(follower).raft()->deadline() == before.node(follower).raft()->deadline()) {
+  while (full_node(after, follower).raft()->deadline() ==
+         full_node(before, follower).raft()->deadline()) {
     REQUIRE(after.step(before.now() + seconds(1)));
   }
   PreVoteRules rules;

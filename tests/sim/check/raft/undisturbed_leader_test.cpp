@@ -1,4 +1,4 @@
-#include "sim/check/raft/undisturbed_leader.hpp"
+#include "sim/systems/core_raft/undisturbed_leader.hpp"
 
 #include "core/wire/frame.hpp"
 #include "tests/catch.hpp"

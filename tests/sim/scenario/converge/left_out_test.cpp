@@ -4,6 +4,7 @@
 #include "sim/scenario/run/run.hpp"
 #include "sim/scenario/syntax/words.hpp"
 #include "sim/swarm/swarm.hpp"
+#include "sim/systems/full/node/full_node.hpp"
 #include "sim/world/script/script_controls.hpp"
 #include "tests/catch.hpp"
 #include "tests/sim/scenario/scenario_of.hpp"
@@ -62,7 +63,8 @@ TEST_CASE("whatever lasting fault the leader has, the other nodes agree and serv
     CHECK(last.said.back().find("the other 2 logs end at") != std::string::npos);
     for (const NodeId node : world.nodes()) {
       if (node == out) continue;
-      CHECK(world.node(node).applied_index() == world.node(world.leader()).applied_index());
+      CHECK(full_node(world, node).applied_index() ==
+            full_node(world, world.leader()).applied_index());
     }
     // At the end, each of the others accepted a write.
     u64 served = 0;
@@ -179,7 +181,7 @@ TEST_CASE("the leader is left out more often than any other node") {
     World world{options};
     while (world.leader().nobody() && world.step()) {
     }
-    const std::vector<LeftOut> drawn = draw_left_out(world);
+    const std::vector<LeftOut> drawn = world.system().draw_left_out(world);
     REQUIRE_FALSE(drawn.empty());
     first_leads += drawn.front().node == world.leader() ? 1U : 0U;
   }
@@ -200,7 +202,7 @@ TEST_CASE("a node with a good disk is not left out if a majority needs it") {
       REQUIRE(ScriptControls{world}.rot_byte(NodeId{id},
                                              bitcask::FileId{bitcask::FileKind::meta, 0}, 0));
     }
-    for (const LeftOut& out : draw_left_out(world)) CHECK(out.node <= NodeId{2});
+    for (const LeftOut& out : world.system().draw_left_out(world)) CHECK(out.node <= NodeId{2});
   }
 }
 

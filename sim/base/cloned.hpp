@@ -1,0 +1,44 @@
+// An owning pointer with value semantics, for a class hierarchy with a virtual clone().
+#pragma once
+
+#include <memory>
+
+namespace snowflk::sim {
+
+/// The base of an interface whose objects are copied only by their own class.
+class Polymorphic {
+ public:
+  Polymorphic& operator=(const Polymorphic&) = delete;
+  virtual ~Polymorphic() = default;
+
+ protected:
+  Polymorphic() = default;
+  Polymorphic(const Polymorphic&) = default;
+};
+
+template <class T>
+class Cloned {
+ public:
+  explicit Cloned(std::unique_ptr<T> value) : value_(std::move(value)) {}
+  Cloned(const Cloned& other) : value_(other->clone()) {}
+  Cloned(Cloned&&) noexcept = default;
+  Cloned& operator=(const Cloned& other) {
+    if (this != &other) value_ = other->clone();
+    return *this;
+  }
+  Cloned& operator=(Cloned&&) noexcept = default;
+  ~Cloned() = default;
+
+  T& operator*() { return *value_; }
+  const T& operator*() const { return *value_; }
+  T* operator->() { return value_.get(); }
+  const T* operator->() const { return value_.get(); }
+
+  /// For sim/state/walk.hpp.
+  void walk(auto& visitor) const { value_->walk(visitor); }
+
+ private:
+  std::unique_ptr<T> value_;
+};
+
+}  // namespace snowflk::sim

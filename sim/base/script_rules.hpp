@@ -1,0 +1,57 @@
+// The part of System (system.hpp) that says what a scenario may ask of the system, and how.
+#pragma once
+
+#include <span>
+#include <string>
+
+#include "sim/base/cloned.hpp"
+#include "sim/base/options.hpp"
+
+namespace snowflk::sim {
+
+namespace scenario {
+struct Claim;
+struct RunState;
+struct Step;
+}  // namespace scenario
+
+inline constexpr const char* kKeyNeedsUserCode = "this key needs a Raft of yours";
+
+class ScriptRules : public Polymorphic {
+ public:
+  // The parser asks these three. The result is an error message, or empty.
+  /// For the keys of a Scope, and for "snapshot" in a starting log.
+  [[nodiscard]] virtual std::string unsupported_key(std::string_view key) const = 0;
+  [[nodiscard]] virtual std::string unsupported_step(const scenario::Step& /*step*/,
+                                                     const AnyProtocol* /*user_code*/) const {
+    return {};
+  }
+  [[nodiscard]] virtual std::string unsupported_claim(const scenario::Claim& /*claim*/) const {
+    return {};
+  }
+  /// The names of its messages, unless they are those of core/wire.
+  [[nodiscard]] virtual std::span<const std::string> own_messages(
+      const AnyProtocol* /*user_code*/) const {
+    return {};
+  }
+  /// An `expect` for shrunk schedules that every correct system meets, as JSON; it may be empty.
+  [[nodiscard]] virtual std::string_view standard_expectation() const {
+    return R"({"leaders_per_term_max": 1})";
+  }
+
+  /// Why `node` cannot execute a `propose` or a `compact` now; empty: it can.
+  [[nodiscard]] virtual std::string_view obstacle(const scenario::RunState& /*run*/,
+                                                  const scenario::Step& /*step*/,
+                                                  NodeId /*node*/) const {
+    return {};
+  }
+  /// False if the simulator cannot tell whether `campaign` fires an election timer.
+  [[nodiscard]] virtual bool reports_election_timeouts() const { return true; }
+  // A result of false means that the run has a violation.
+  /// Completes the nodes' starting state, and hands the script what it schedules manually.
+  virtual bool prepare_script(scenario::RunState& run) const;
+  /// Lets the next deadline of `node` pass. By default, the node's clock jumps there.
+  virtual bool wake(scenario::RunState& run, const scenario::Step& step, NodeId node) const;
+};
+
+}  // namespace snowflk::sim

@@ -1,0 +1,164 @@
+// The interface between the simulator and the system under test. sim/systems has the
+// implementations, and no layer below it includes that folder.
+//
+// A System has no state. What changes during a run is in the nodes and the checkers that it
+// creates, which are copied with the world. The defaults suit a system with a leader and majority
+// quorums.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/base/fault_words.hpp"
+#include "sim/base/history.hpp"
+#include "sim/base/options.hpp"
+#include "sim/base/random.hpp"
+#include "sim/base/script_rules.hpp"
+#include "sim/base/virtual_time.hpp"
+
+namespace snowflk::sim {
+
+class Checks;
+class ConvergenceRules;
+class SimNode;
+class World;
+struct Fault;
+struct FaultEffect;
+struct LeftOut;
+enum class Mode : u8;
+enum class PropertyFamily : u8;
+namespace hunt {
+class Coverage;
+}
+
+/// The commands that simulated clients send.
+enum class CommandMix : u8 {
+  all,
+  get_and_set,  // mostly SET
+  set,
+  registers,  // as many GETs as SETs; a node may redirect the client
+  registers_with_cas
+};
+
+/// Parameters of the hunt and the shrinker. They affect their speed and yield, but no verdict.
+struct SearchTuning {
+  bool has_profiles = true;        // System::apply_profile() changes worlds.
+  bool prefers_new_seeds = false;  // Coverage is a weak guide.
+  u32 runs_per_determinism_check = 64;
+  bool repeats_failures = false;  // to rule out nondeterminism, which cannot be shrunk
+  u32 oldest_changed_minor = 0;   // The ranges of options do not suit earlier releases.
+  u32 node_probes_ppm = 0;        // NodeTimes::power_trials_ppm in a hunt
+  u32 steps_per_work_unit = 1;
+  u32 seeds_per_cut = 24;  // that the shrinker tries for a smaller world
+  u32 seeds_per_later_cut = 3;
+  u32 long_schedule = 1'500;   // in steps
+  bool shrinks_order = true;   // The shrinker tries to leave the order of events to the world.
+  bool shrinks_timers = true;  // Likewise for timers, even if the failure is one of safety.
+  bool shrinks_by_random_edits = false;
+  bool records_final_reads = true;
+};
+
+class System : public ScriptRules {
+ public:
+  // ---- Options -------------------------------------------------------------------------------
+
+  /// The generator mode of all its worlds; nothing: the user chooses one.
+  [[nodiscard]] virtual std::optional<Mode> fixed_mode() const { return std::nullopt; }
+  /// Switches off the options that it does not support.
+  virtual void restrict_options(WorldOptions& /*options*/) const {}
+  /// Makes `options` a world of this system.
+  void adopt(WorldOptions& options, const AnyProtocol* user_code) const {
+    options.system = this;
+    options.user_code = user_code;
+    restrict_options(options);
+  }
+  /// An error message if a world uses an unsupported option.
+  [[nodiscard]] virtual std::optional<std::string> unsupported_option(
+      const WorldOptions& /*options*/) const {
+    return std::nullopt;
+  }
+  /// Whether an option has no effect. Summaries, which use these short names, omit it.
+  [[nodiscard]] virtual bool ignores_option(std::string_view /*name*/) const { return false; }
+  /// Adapts a world that the generator has drawn.
+  virtual void adapt_drawn(WorldOptions& /*options*/, const AnyProtocol* /*user_code*/) const {}
+  /// After random changes to the valid world `before`, restores what the system needs to be live.
+  virtual void fit_options(const WorldOptions& before, WorldOptions& options) const = 0;
+
+  // ---- Nodes and clients ---------------------------------------------------------------------
+
+  [[nodiscard]] virtual std::unique_ptr<SimNode> make_node(const WorldOptions& options,
+                                                           NodeId id) const = 0;
+  /// False if a copy of a node has to repeat all of that node's inputs.
+  [[nodiscard]] virtual bool copies_cheaply(const WorldOptions& /*options*/) const { return true; }
+  /// Called before the second run of a determinism check.
+  virtual void before_second_run(const WorldOptions& /*options*/) const {}
+  /// Whether nodes have connections to each other, besides datagrams.
+  [[nodiscard]] virtual bool uses_streams() const { return false; }
+  [[nodiscard]] virtual CommandMix commands(const WorldOptions& options) const = 0;
+  /// Called before a client chooses a node.
+  virtual void route_clients(World& /*world*/) const {}
+
+  // ---- Faults --------------------------------------------------------------------------------
+
+  /// Null if the system does not support this class.
+  [[nodiscard]] virtual const FaultEffect* fault_effect(FaultClass kind) const;
+  [[nodiscard]] bool supports(FaultClass kind) const { return fault_effect(kind) != nullptr; }
+  /// Removes from a drawn world the faults that the system need not survive.
+  virtual void limit_to_fault_model(WorldOptions& /*options*/) const {}
+  /// Scales a drawn fault to the fault model. False: it must not happen now.
+  virtual bool admit_fault(const World& /*world*/, Fault& /*fault*/) const { return true; }
+  [[nodiscard]] virtual bool may_crash(const World& /*world*/, NodeId /*node*/) const {
+    return true;
+  }
+  [[nodiscard]] virtual bool may_lose_messages(const WorldOptions& /*options*/) const {
+    return true;
+  }
+  /// The node that half of all faults target; by default the leader.
+  [[nodiscard]] virtual NodeId fault_target(const World& world) const;
+  /// Whether a crash may be drawn for this one of the effects in sim/world/plan/traps.hpp.
+  [[nodiscard]] virtual bool has_effect(std::string_view /*effect*/) const { return true; }
+  /// The effect at which the node of a drawn `effect_crash` crashes.
+  virtual std::string crash_effect(World& world, const Fault& fault) const;
+  /// How many nodes may stay faulty after the healing.
+  [[nodiscard]] virtual u32 left_out_max(u32 nodes) const { return (nodes - 1) / 2; }
+  /// Draws those nodes and their faults.
+  virtual std::vector<LeftOut> draw_left_out(World& world) const = 0;
+
+  // ---- Checking. A result of false means that the run has a violation. -------------------------
+
+  [[nodiscard]] virtual bool has_properties(PropertyFamily family) const = 0;
+  [[nodiscard]] virtual std::unique_ptr<Checks> make_checks(const WorldOptions& options) const = 0;
+  /// Probes copies of the world at the end of the fault phase.
+  virtual bool probe_under_faults(scenario::RunState& /*run*/) const { return true; }
+  /// Does what an operator must do before the healing.
+  virtual bool prepare_healing(scenario::RunState& /*run*/) const { return true; }
+  /// The convergence test, which runs after the healing and until `limit` at most.
+  virtual bool converges(scenario::RunState& run, VirtualTime limit) const = 0;
+  /// For a convergence test that uses sim/check/convergence.
+  [[nodiscard]] virtual const ConvergenceRules& convergence_rules() const;
+  /// The operations that the HTML report highlights.
+  [[nodiscard]] virtual std::vector<OperationId> blamed_operations(
+      const History& /*history*/) const {
+    return {};
+  }
+
+  // ---- Searches ------------------------------------------------------------------------------
+
+  [[nodiscard]] virtual SearchTuning tuning() const = 0;
+  /// Concentrates a world of the hunt on one kind of stress. `number` seeds the choice.
+  virtual void apply_profile(u32 /*number*/, WorldOptions& /*options*/) const {}
+  /// The hunt's coverage signal for one run; null: it has only that of any Raft.
+  [[nodiscard]] virtual std::unique_ptr<hunt::Coverage> make_coverage() const;
+};
+
+// sim/systems/registry.cpp defines the following.
+
+/// The system that runs `user_code`. For null, that is our full node or, if `raft_only`, our Raft.
+const System& system_of(const AnyProtocol* user_code, bool raft_only = false);
+
+/// An error message if the simulator cannot run `user_code`.
+std::optional<std::string> invalid(const AnyProtocol& user_code);
+
+}  // namespace snowflk::sim

@@ -1,0 +1,80 @@
+#include "sim/base/user/user_call.hpp"
+
+#include <algorithm>
+#include <array>
+#include <tuple>
+
+#include <fmt/format.h>
+
+#include "sim/base/text/printable.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+constexpr std::size_t kCallBytesShown = 400;
+
+std::string in_microseconds(Instant time) {
+  const i64 ns = time.value % 1000;
+  return fmt::format("{}{} us", time.value / 1000, ns == 0 ? "" : fmt::format(".{:03}", ns));
+}
+
+std::string input_line(const UserCall& call) {
+  switch (call.kind) {
+    case UserCall::Kind::start: return "start";
+    case UserCall::Kind::timeout: return "timeout";
+    case UserCall::Kind::proposal: return "proposal";
+    case UserCall::Kind::written: return fmt::format("written {}", call.number);
+    case UserCall::Kind::request: return fmt::format("request {}", call.number);
+    case UserCall::Kind::message: break;
+  }
+  return fmt::format("{} from node {}: {}", call.name, call.number,
+                     printable(call.bytes, kCallBytesShown));
+}
+
+std::string answer_line(const UserCall& call) {
+  constexpr std::array kRoles{"follower", "pre_candidate", "candidate", "leader"};
+  const std::string timer =
+      call.deadline == kNever ? "no timer" : "timer at " + in_microseconds(call.deadline);
+  if (!call.status) return call.answer + timer;
+  const protocol::Status& status = *call.status;
+  return fmt::format("{}{}; {}, term {}, vote {}, last index {}, commit {}, leader {}", call.answer,
+                     timer, kRoles[static_cast<std::size_t>(status.role) % kRoles.size()],
+                     status.term, status.vote, status.last_index, status.commit_index,
+                     status.leader);
+}
+
+}  // namespace
+
+bool UserCall::has_answer_of(const UserCall& other) const {
+  const auto parts = [](const protocol::Status& of) {
+    return std::tuple{of.role, of.term, of.vote, of.last_index, of.commit_index, of.leader};
+  };
+  return answer == other.answer && deadline == other.deadline &&
+         status.transform(parts) == other.status.transform(parts);
+}
+
+Violation two_answers(const UserCall& first, const UserCall& second) {
+  const std::string one = answer_line(first);
+  const std::string other = answer_line(second);
+  const auto equal = static_cast<std::size_t>(std::ranges::mismatch(one, other).in1 - one.begin());
+  const std::size_t from = equal - std::min(equal, kCallBytesShown / 8);
+  const auto shown = [&](std::string_view line) {
+    return (from == 0 ? "" : "...") + printable(line.substr(from), kCallBytesShown);
+  };
+  return {.property = "determinism",
+          .kind = ViolationKind::nondeterminism,
+          .sentence = std::string{"gives two answers to one input. "} + kUsualCauses,
+          .details =
+              fmt::format("  input:  {} (now {})\n  first:  {}\n  second: {}\n", input_line(first),
+                          in_microseconds(first.now), shown(one), shown(other))};
+}
+
+void UserCalls::add(const UserCall& call) {
+  if (calls_->size() != size_) {
+    calls_ = std::make_shared<std::vector<UserCall>>(all().begin(), all().end());
+  }
+  calls_->push_back(call);
+  size_ += 1;
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,162 @@
+#include "sim/check/raft/promises_kept.hpp"
+
+#include <algorithm>
+
+#include "core/base/describe.hpp"
+#include "sim/base/frames_seen.hpp"
+
+namespace snowflk::sim {
+
+// ---- Votes -----------------------------------------------------------------------------------
+
+std::optional<std::pair<Term, NodeId>> vote_in(const node::Send& send, NodeId sender) {
+  // "On conversion to candidate: vote for self"
+  if (const auto request = vote_request_in(send.frame)) return std::pair{request->term, sender};
+  if (peek_kind(send.frame) != wire::kKindOf<raft::RequestVoteReply>) return std::nullopt;
+  const auto reply = message_in<raft::RequestVoteReply>(send.frame);
+  if (!reply || !reply->vote_granted) return std::nullopt;
+  return std::pair{reply->term, send.to};
+}
+
+Finding VoteOnce::observe(const StepView& view) {
+  Finding forgotten;
+  for_each_event(view, Overloaded{
+                           [&](const node::Started&) { forgotten = started(view); },
+                           [](const auto&) {},
+                       });
+  if (forgotten) return forgotten;
+  for (const node::Send& send : view.sends) {
+    const auto vote = vote_in(send, view.node);
+    if (Finding finding = vote ? voted(view, vote->first, vote->second) : std::nullopt) {
+      return finding;
+    }
+  }
+  return std::nullopt;
+}
+
+Finding VoteOnce::observe_user_raft(const StepView& view) {
+  if (view.voted_for.nobody() || view.writes_pending) return std::nullopt;
+  const bool tells = std::ranges::any_of(view.sends, [&](const node::Send& send) {
+    return send.to == view.voted_for || view.voted_for == view.node;
+  });
+  return tells ? voted(view, view.term, view.voted_for) : std::nullopt;
+}
+
+Finding VoteOnce::voted(const StepView& view, Term term, NodeId candidate) {
+  view.note_checked("vote_once");
+  const auto [vote, first] =
+      candidates_.try_emplace(Vote{.node = view.node, .term = term}, candidate);
+  if (first || vote->second == candidate) return std::nullopt;
+  return Violation{.property = "vote_once",
+                   .kind = ViolationKind::safety,
+                   .sentence = "node " + text_of(view.node) + " voted for node " +
+                               text_of(candidate) + " in term " + std::to_string(term.value) +
+                               " at " + text_of(view.at) + ", but had already voted for node " +
+                               text_of(vote->second)};
+}
+
+Finding VoteOnce::started(const StepView& view) const {
+  if (view.began_anew) return std::nullopt;  // voted() still knows its earlier votes.
+  const auto later = candidates_.upper_bound(Vote{.node = view.node, .term = Term{UINT64_MAX}});
+  if (later == candidates_.begin()) return std::nullopt;
+  const auto& [vote, candidate] = *std::prev(later);
+  if (vote.node != view.node || view.term > vote.term) return std::nullopt;
+  // A node that cannot prove whom it voted for counts the vote as its own. That helps no candidate:
+  // the node itself only stands in later terms.
+  const bool keeps = view.voted_for == candidate || view.voted_for == view.node;
+  if (view.term == vote.term && keeps) return std::nullopt;
+  return Violation{.property = "vote_once",
+                   .kind = ViolationKind::safety,
+                   .sentence = "node " + text_of(view.node) + " restarted at " + text_of(view.at) +
+                               " without its vote for node " + text_of(candidate) + " in term " +
+                               std::to_string(vote.term.value) + ", which it had already sent"};
+}
+
+// ---- Echoes of read rounds --------------------------------------------------------------------
+
+Finding echoes_own_term(const StepView& view) {
+  for (const node::Send& send : view.sends) {
+    if (peek_kind(send.frame) != wire::kKindOf<raft::ReadRoundReply>) continue;
+    view.note_checked("echoes_own_term");
+    const auto reply = fields_in<raft::ReadRoundReply>(send.frame);
+    if (!reply || reply->term >= view.term) continue;
+    return Violation{.property = "echoes_own_term",
+                     .kind = ViolationKind::safety,
+                     .sentence = "node " + text_of(view.node) + ", in term " +
+                                 std::to_string(view.term.value) + ", confirmed node " +
+                                 text_of(send.to) + " as the leader of term " +
+                                 std::to_string(reply->term.value) + " at " + text_of(view.at)};
+  }
+  return std::nullopt;
+}
+
+// ---- Entries ---------------------------------------------------------------------------------
+
+Finding AcknowledgedEntries::observe(const StepView& view) {
+  Finding finding;
+  if (!view.events.empty()) {
+    for_each_event(view,
+                   Overloaded{
+                       [&](const raft::LogTruncated& event) { truncated(view.node, event.from); },
+                       [&](const node::SnapshotReceived& event) { received(view.node, event); },
+                       [&](const node::Started&) { finding = started(view); },
+                       [](const auto&) {},
+                   });
+  }
+  for (const node::Send& send : view.sends) {
+    if (peek_kind(send.frame) != wire::kKindOf<raft::AppendEntriesReply>) continue;
+    const auto reply = fields_in<raft::AppendEntriesReply>(send.frame);
+    // A reply to an earlier leader may have been held back. It says nothing about what a later
+    // leader has changed in the log since. Within one term a follower's log only grows.
+    if (!reply || !reply->success || reply->term != view.term) continue;
+    promised(view, reply->match_index);
+  }
+  return finding;
+}
+
+void AcknowledgedEntries::promised(const StepView& view, LogIndex match_index) {
+  if (view.log == nullptr) return;
+  std::vector<Term>& terms = terms_[view.node];
+  while (terms.size() < match_index.value && terms.size() < view.log->last_index().value) {
+    terms.push_back(view.log->term_at(LogIndex{terms.size() + 1}));
+  }
+}
+
+void AcknowledgedEntries::truncated(NodeId node, LogIndex from) {
+  std::vector<Term>& terms = terms_[node];
+  SNOWFLK_ASSERT(from.value > 0);
+  if (terms.size() >= from.value) terms.resize(from.value - 1);
+}
+
+/// The node lacks the last entry of a leader's snapshot, so what its log has from there on is not
+/// committed. What it has before is in the snapshot, if it was committed.
+void AcknowledgedEntries::received(NodeId node, const node::SnapshotReceived& event) {
+  received_.try_emplace(node, event.index);
+}
+
+Finding AcknowledgedEntries::started(const StepView& view) {
+  if (view.log == nullptr) return std::nullopt;
+  if (view.began_anew) terms_[view.node].clear();
+  std::vector<Term>& terms = terms_[view.node];
+  const auto snapshot = received_.find(view.node);
+  if (snapshot != received_.end() && view.log->last_index() >= snapshot->second) {
+    u64 equal = 0;
+    while (equal < terms.size() && view.log->contains(LogIndex{equal + 1}, terms[equal])) ++equal;
+    // Only a conflict proves that the entries after it are not committed.
+    if (equal < view.log->last_index().value) terms.resize(equal);
+  }
+  if (!terms.empty()) view.note_checked("acknowledged_entries");
+  received_.erase(view.node);
+  for (u64 index = 1; index <= terms.size(); ++index) {
+    if (view.log->contains(LogIndex{index}, terms[index - 1])) continue;
+    return Violation{.property = "acknowledged_entries",
+                     .kind = ViolationKind::safety,
+                     .sentence = "node " + text_of(view.node) + " restarted at " +
+                                 text_of(view.at) + " without entry " + std::to_string(index) +
+                                 " of term " + std::to_string(terms[index - 1].value) +
+                                 ", which it had acknowledged as stored"};
+  }
+  return std::nullopt;
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,12 @@
+// The effects of the faults that any system can have.
+#pragma once
+
+#include "sim/world/fault_effect.hpp"
+
+namespace snowflk::sim {
+
+std::span<const FaultEffect> network_faults();
+/// Faults of processes and clocks, and disk stalls.
+std::span<const FaultEffect> host_faults();
+
+}  // namespace snowflk::sim

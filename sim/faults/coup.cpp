@@ -1,0 +1,103 @@
+#include "sim/faults/coup.hpp"
+
+#include <algorithm>
+
+namespace snowflk::sim {
+namespace {
+
+constexpr i64 kLooksPerTimeout = 128;
+
+Duration look_interval(const World& world) {
+  return world.options().node.election_timeout_max / kLooksPerTimeout;
+}
+
+}  // namespace
+
+/// How many checks a part gets. If it is not over by then, the coup ends.
+u32 Coup::looks_of(Part part) {
+  constexpr u32 kTimeouts[] = {1, 6, 3, 5};
+  return kTimeouts[part] * static_cast<u32>(kLooksPerTimeout);
+}
+
+bool Coup::begin(World& world, const Fault& fault, StepRecord& /*record*/) {
+  if (fault.node.nobody() || world.size() < 3) return false;
+  Fault first = fault;
+  first.part = waits;
+  first.nth = looks_of(waits);
+  world.ongoing().add({.fault = first, .begins = Duration{0}}, look_interval(world),
+                      world.present());
+  return false;
+}
+
+void Coup::begin_part(Part part) {
+  fault_.part = part;
+  fault_.nth = looks_of(part);
+}
+
+void Coup::look_later() {
+  world_.ongoing().renew(place_, {.fault = fault_, .cut = cut_, .begins = Duration{0}},
+                         look_interval(world_), world_.present());
+}
+
+bool Coup::is_over() const {
+  const NodeId first = fault_.node;
+  const Host& host = world_.host(first);
+  const auto raft = host.running ? host.node->view() : std::nullopt;
+  if (!raft) return false;
+  const NodeId leader = world_.leader();
+  switch (part()) {
+    case waits: return leader == first && raft->log->last_index() > raft->commit;
+    case deposed: return !leader.nobody() && leader != first;
+    case back:
+      return !leader.nobody() && leader != first &&
+             raft->log->last_term() == world_.raft(leader)->log->last_term();
+    case again: return leader == first;
+  }
+  return false;
+}
+
+std::vector<Cut> Coup::cuts() const {
+  const u32 all = (1U << world_.size()) - 1;
+  const u32 first = set_of(fault_.node);
+  const u32 friendly = world_.size() < 5 ? 0 : set_of(NodeId{fault_.order.ids[1]});
+  std::vector<Cut> cuts{Cut{.from = friendly, .to = first, .state = LinkState::jam}};
+  if (part() == deposed) {  // a minority with the leader on one side
+    u32 side = 0;
+    for (const u8 id : fault_.order.all().first((world_.size() - 1) / 2)) {
+      side |= set_of(NodeId{id});
+    }
+    cuts.push_back({.from = side, .to = all & ~side, .both_ways = true});
+    return cuts;
+  }
+  // All but the friend are joined again.
+  cuts.push_back({.from = friendly, .to = all & ~first & ~friendly, .both_ways = true});
+  cuts.push_back({.from = first, .to = friendly});
+  if (part() == back) return cuts;
+  // The others hear only the first leader, and the second leader is cut off from it too.
+  cuts.push_back({.from = all & ~first, .to = all & ~first});
+  cuts.push_back({.from = set_of(world_.leader()), .to = first, .both_ways = true});
+  return cuts;
+}
+
+bool Coup::go_on(StepRecord& record) {
+  const bool over = is_over();
+  if (!over && fault_.nth > 1) {
+    fault_.nth -= 1;
+    look_later();
+    return false;
+  }
+  if (!over || part() == again) {
+    if (cut_ == 0) return false;
+    world_.links().mend(cut_, world_.present());
+    record.what = LinksChanged{.from = fault_.node, .to = {}, .open = true, .both_ways = true};
+    return true;
+  }
+  if (part() == waits) world_.faults().count(FaultClass::coup);
+  begin_part(static_cast<Part>(part() + 1));
+  cut_ = world_.links().cut(cuts(), world_.present(), cut_);
+  record.what = ClusterSplit{.side = set_of(part() == again ? world_.leader() : fault_.node)};
+  look_later();
+  return true;
+}
+
+}  // namespace snowflk::sim

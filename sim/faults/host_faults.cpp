@@ -1,0 +1,140 @@
+// Crashes, pauses, clock faults and disk stalls.
+#include "sim/faults/common_faults.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+template <CrashKind kKind>
+bool crash_node(World& world, const Fault& fault, StepRecord& record) {
+  Host& at = target_of(world, fault, record);
+  if (!at.running || !world.system().may_crash(world, at.id)) return false;
+  record.what = NodeCrashed{.kind = kKind};
+  crash_and_restart(world, at, kKind, record);
+  return true;
+}
+
+bool cut_power(World& world, const Fault& /*fault*/, StepRecord& record) {
+  record.what = PowerCut{};
+  for (const Host& at : world.lives().hosts()) {
+    world.schedule().push_first(Pending{.at = world.now(),
+                                        .cause = world.current(),
+                                        .argument = static_cast<u64>(CrashKind::machine),
+                                        .node = at.id.value,
+                                        .kind = EventKind::crash});
+  }
+  return true;
+}
+
+// The node restarts after a few milliseconds, so messages to its last incarnation can reach the
+// next one.
+bool relapse(World& world, const Fault& fault, StepRecord& record) {
+  Prng& prng = world.faults().place_stream(FaultClass::relapse);
+  const Duration down = milliseconds(1) + geometric(prng, milliseconds(8));
+  if (fault.nth > 1) {
+    Fault next = fault;
+    next.nth -= 1;
+    const Duration wait = down + milliseconds(5) + geometric(prng, fault.length);
+    world.ongoing().add({.fault = next, .begins = Duration{0}}, wait, world.present());
+  }
+  const u32 power = world.faults().options().relapse_power_ppm;
+  const bool fails = happens(prng, power);
+  const CrashKind drawn = fails ? CrashKind::machine : CrashKind::process;
+  const CrashKind kind = power != 0 ? drawn : fault.crash;
+  Host& at = target_of(world, fault, record);
+  if (!at.running || !world.system().may_crash(world, at.id)) return false;
+  record.what = NodeCrashed{.kind = kind};
+  record.stopped = true;
+  world.lives().end(at, kind, Unsynced::drawn, world.surroundings());
+  world.lives().boot_later(at, world.surroundings(), down);
+  return true;
+}
+
+bool relapse_again(World& world, const OngoingFault& part, u64 /*place*/, StepRecord& record) {
+  return relapse(world, part.fault, record);
+}
+
+bool arm_trap(World& world, const Fault& fault, StepRecord& /*record*/) {
+  if (!world.system().may_crash(world, fault.node)) return false;
+  world.lives().traps().arm(Trap{.node = fault.node,
+                                 .effect = world.system().crash_effect(world, fault),
+                                 .nth = fault.nth,
+                                 .before = fault.before,
+                                 .crash = fault.crash,
+                                 .unsynced = Unsynced::drawn,
+                                 .comes_back = true,
+                                 .until = world.now() + fault.length});
+  return false;
+}
+
+bool pause_node(World& world, const Fault& fault, StepRecord& record) {
+  Host& at = target_of(world, fault, record);
+  if (!at.running || at.paused) return false;
+  at.paused = true;
+  record.what = NodePaused{};
+  world.schedule().push(Pending{.at = world.now() + fault.length,
+                                .cause = world.current(),
+                                .node = at.id.value,
+                                .incarnation = at.starts,
+                                .kind = EventKind::resume});
+  return true;
+}
+
+bool change_drift(World& world, const Fault& fault, StepRecord& record) {
+  if (!world.options().clock.may_be_wrong(fault.node)) return false;
+  target_of(world, fault, record).set_drift(fault.ppm, world.schedule());
+  record.what = DriftChanged{.ppm = fault.ppm};
+  return true;
+}
+
+bool jump_clock(World& world, const Fault& fault, StepRecord& record) {
+  if (!world.options().clock.may_be_wrong(fault.node)) return false;
+  Fault jump = fault;
+  if (const Duration leap = world.options().faults.clock_leap; leap != Duration{0}) {
+    jump.by = leap;
+    for (const NodeId node : world.nodes()) {
+      if (world.host(node).clock.wall_offset() < leap / 2) continue;
+      jump.node = node;
+      jump.by = Duration{-leap.value};
+    }
+  }
+  target_of(world, jump, record).jump_clock(jump.by, world.schedule());
+  record.what = ClockJumped{.by = jump.by};
+  return true;
+}
+
+bool stall_disk(World& world, const Fault& fault, StepRecord& record) {
+  target_of(world, fault, record).stall_disk(world.now() + fault.length, world.schedule());
+  record.what = DiskStalled{};
+  world.ongoing().add({.fault = fault}, fault.length, world.present());
+  return true;
+}
+
+void end_stall(World& /*world*/, const Fault& fault, StepRecord& record) {
+  record.node = fault.node;
+  record.what = DiskStalled{.over = true};
+}
+
+bool arm_targeted_fault(World& world, const Fault& /*fault*/, StepRecord& /*record*/) {
+  world.aim().load();
+  return false;
+}
+
+}  // namespace
+
+std::span<const FaultEffect> host_faults() {
+  static constexpr auto kEffects = std::to_array<FaultEffect>({
+      {FaultClass::process_crash, crash_node<CrashKind::process>},
+      {FaultClass::machine_crash, crash_node<CrashKind::machine>},
+      {FaultClass::power_cut, cut_power},
+      {FaultClass::relapse, relapse, nullptr, relapse_again},
+      {FaultClass::effect_crash, arm_trap},
+      {FaultClass::pause, pause_node},
+      {FaultClass::drift_change, change_drift},
+      {FaultClass::clock_jump, jump_clock},
+      {FaultClass::stall, stall_disk, end_stall},
+      {FaultClass::aimed, arm_targeted_fault},
+  });
+  return kEffects;
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,153 @@
+// Faults of the links between nodes, and between nodes and clients.
+#include <algorithm>
+
+#include "sim/faults/common_faults.hpp"
+#include "sim/faults/coup.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+/// The set of nodes at one end of a link; nobody: all nodes.
+u32 end_of(const World& world, NodeId node) {
+  return node.nobody() ? (1U << world.size()) - 1 : set_of(node);
+}
+
+bool split_cluster(World& world, const Fault& fault, StepRecord& record) {
+  const u32 all = (1U << world.size()) - 1;
+  if (fault.side == 0 || fault.side == all) return false;  // that splits nothing
+  record.what = ClusterSplit{.side = fault.side};
+  const Cut cut{.from = fault.side, .to = all & ~fault.side, .both_ways = true};
+  world.ongoing().add_cuts(fault, {&cut, 1}, world.links(), world.present());
+  return true;
+}
+
+bool cut_links(World& world, const Fault& fault, StepRecord& record) {
+  const bool jams = fault.kind == FaultClass::jam;
+  record.what = LinksChanged{.from = fault.node, .to = fault.other, .jammed = jams};
+  const Cut cut{.from = end_of(world, fault.node),
+                .to = end_of(world, fault.other),
+                .state = jams ? LinkState::jam : LinkState::drop};
+  world.ongoing().add_cuts(fault, {&cut, 1}, world.links(), world.present());
+  return true;
+}
+
+void end_cut(World& /*world*/, const Fault& fault, StepRecord& record) {
+  record.what = LinksChanged{.from = fault.node,
+                             .to = fault.other,
+                             .open = true,
+                             .jammed = fault.kind == FaultClass::jam,
+                             .both_ways = fault.kind == FaultClass::partition};
+}
+
+bool lose_one_kind(World& world, const Fault& fault, StepRecord& record) {
+  record.what = KindLost{.from = fault.node, .to = fault.other, .message = fault.message};
+  const Cut cut{
+      .from = end_of(world, fault.node), .to = end_of(world, fault.other), .only = fault.message};
+  world.ongoing().add_cuts(fault, {&cut, 1}, world.links(), world.present());
+  return true;
+}
+
+void end_kind_loss(World& /*world*/, const Fault& fault, StepRecord& record) {
+  record.what =
+      KindLost{.from = fault.node, .to = fault.other, .message = fault.message, .over = true};
+}
+
+bool shape_network(World& world, const Fault& fault, StepRecord& record) {
+  const std::vector<Cut> cuts = cuts_of(fault.shape, fault.order);
+  if (cuts.empty()) return false;
+  record.what = ClusterShaped{.shape = fault.shape, .node = fault.node};
+  world.ongoing().add_cuts(fault, cuts, world.links(), world.present());
+  return true;
+}
+
+void end_shape(World& /*world*/, const Fault& fault, StepRecord& record) {
+  record.what = ClusterShaped{.shape = fault.shape, .node = fault.node, .over = true};
+}
+
+// Resets the stream between two peers. If both draws named the same node, a client's connection is
+// reset instead.
+bool reset_streams(World& world, const Fault& fault, StepRecord& record) {
+  if (fault.node != fault.other) {
+    if (!world.links().streams().stands(fault.node, fault.other)) return false;
+    world.links().streams().break_pair(fault.node, fault.other, BreakKind::reset, world.schedule(),
+                                       world.current());
+    record.what = StreamReset{.first = fault.node, .second = fault.other};
+    return true;
+  }
+  Prng& prng = world.faults().place_stream(FaultClass::reset);
+  const u64 connection = world.clients().any_connection(prng);
+  if (connection == 0) return false;
+  record.what = StreamReset{.first = world.clients().node_of(connection), .second = {}};
+  world.clients().reset(connection, world.schedule(), world.current());
+  return true;
+}
+
+bool cut_off_clients(World& world, const Fault& fault, StepRecord& record) {
+  Host& at = target_of(world, fault, record);
+  if (at.clients_cut) return false;
+  at.cut_clients(true, world.schedule());
+  record.what = ClientsCut{};
+  world.ongoing().add({.fault = fault}, fault.length, world.present());
+  return true;
+}
+
+void end_client_cut(World& world, const Fault& fault, StepRecord& record) {
+  target_of(world, fault, record).cut_clients(false, world.schedule());
+  record.what = ClientsCut{.over = true};
+}
+
+/// Nodes are cut off one by one in the first half of the time, and are reconnected in another order
+/// in the second half. So the partition keeps changing.
+bool begin_swizzle(World& world, const Fault& fault, StepRecord& /*record*/) {
+  if (world.size() < 2) return false;
+  const std::span<const u8> joined = fault.joined.all();
+  const u32 count = fault.order.count;
+  for (u32 at = 0; at < count; ++at) {
+    const auto place = std::ranges::find(joined, fault.order.ids[at]);
+    const i64 turn = place - joined.begin() + 1;
+    const Duration begins = fault.length * i64{at} / i64{count};
+    const Duration ends = fault.length + fault.length * turn / i64{count};
+    Fault part = fault;
+    part.node = NodeId{fault.order.ids[at]};
+    world.ongoing().add({.fault = part, .begins = ends - begins}, begins, world.present());
+  }
+  return false;
+}
+
+bool swizzle_next_node(World& world, const OngoingFault& part, u64 /*place*/, StepRecord& record) {
+  Fault fault = part.fault;
+  fault.length = *part.begins;
+  record.what = Swizzled{.node = fault.node, .jammed = fault.jams};
+  const u32 all = (1U << world.size()) - 1;
+  const u32 alone = set_of(fault.node);
+  const Cut cut{.from = alone,
+                .to = all & ~alone,
+                .both_ways = true,
+                .state = fault.jams ? LinkState::jam : LinkState::drop};
+  world.ongoing().add_cuts(fault, {&cut, 1}, world.links(), world.present());
+  world.faults().count(FaultClass::swizzle);
+  return true;
+}
+
+void end_swizzle(World& /*world*/, const Fault& fault, StepRecord& record) {
+  record.what = Swizzled{.node = fault.node, .jammed = fault.jams, .over = true};
+}
+
+}  // namespace
+
+std::span<const FaultEffect> network_faults() {
+  static constexpr auto kEffects = std::to_array<FaultEffect>({
+      {FaultClass::partition, split_cluster, end_cut},
+      {FaultClass::one_way, cut_links, end_cut},
+      {FaultClass::jam, cut_links, end_cut},
+      {FaultClass::kind_loss, lose_one_kind, end_kind_loss},
+      {FaultClass::shape, shape_network, end_shape},
+      {FaultClass::reset, reset_streams},
+      {FaultClass::client_cut, cut_off_clients, end_client_cut},
+      {FaultClass::swizzle, begin_swizzle, end_swizzle, swizzle_next_node},
+      {FaultClass::coup, Coup::begin, nullptr, Coup::next_part},
+  });
+  return kEffects;
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,63 @@
+// The second phase of a run: faults stop, and the system must pass its convergence test in time.
+#include <fmt/format.h>
+
+#include "core/base/quantity.hpp"
+#include "sim/scenario/run/run_state.hpp"
+
+namespace snowflk::sim::scenario {
+namespace {
+
+/// After the healing each client begins this many operations, to show that the cluster works.
+constexpr u32 kOperationsAfterHealing = 5;
+
+void release_holds(RunState& run) {
+  ScriptControls controls = run.controls();
+  controls.stop_holding_all();
+  controls.hold_streams(false);
+  std::vector<u64> held;
+  for (const HeldMessage& message : run.world.links().holds().messages()) {
+    held.push_back(message.number);
+  }
+  for (const u64 number : held) controls.deliver(number);
+  for (const NodeId id : run.world.nodes()) {
+    controls.hold_timers(id, false);
+    controls.hold_disk(id, bitcask::Lane::log, false);
+    controls.hold_disk(id, bitcask::Lane::background, false);
+    controls.hold_reads(id, false);
+    controls.fill_disk(id, false);
+  }
+}
+
+bool leave_out_drawn(RunState& run) {
+  for (const LeftOut& left_out : run.world.system().draw_left_out(run.change())) {
+    run.controls().leave_out(left_out.node, left_out.fault);
+  }
+  return run.settle();
+}
+
+}  // namespace
+
+bool converge(RunState& run) {
+  if (run.world.options().safety_only) {
+    run.checks->judged().skip("convergence", SkipReason::beyond_bounds);
+  }
+  if (!leave_out_drawn(run) || !run.world.system().prepare_healing(run)) return false;
+  run.say("faults stop: links are joined, and nodes that are down start");
+  release_holds(run);
+  run.change().heal();
+  run.change().limit_operations(kOperationsAfterHealing * run.world.options().workload.clients);
+  // Each client must be able to end in time, however long it thought before.
+  run.change().hurry_clients(run.world.options().converge_within / (8 * kOperationsAfterHealing));
+  const VirtualTime limit = run.world.now() + run.world.options().converge_within;
+  if (!run.settle()) return false;  // nodes that read wrong data from their disks start again
+  return run.world.system().converges(run, limit);
+}
+
+bool fails_to_converge(RunState& run, const std::string& why) {
+  run.fail(
+      ViolationKind::liveness, "convergence",
+      fmt::format("{} after the healing, {}", print(run.world.options().converge_within), why));
+  return false;
+}
+
+}  // namespace snowflk::sim::scenario

@@ -1,0 +1,183 @@
+// Draws of the whole world: its size, how many of its faults it keeps, and which focuses it has.
+#include <iterator>
+#include <span>
+
+#include "sim/base/octaves.hpp"
+#include "sim/swarm/fit.hpp"
+#include "sim/swarm/ranges.hpp"
+#include "sim/swarm/subjects/subjects.hpp"
+#include "sim/swarm/table.hpp"
+
+namespace snowflk::sim::swarm {
+namespace {
+
+/// Each of these faults stays on with the chance `stays`. Each takes one number from the stream, so
+/// the lists never change.
+void thin_faults(Prng& prng, Ratio stays, WorldOptions& options) {
+  const auto thin_one = [&](auto& fault) {
+    if (!prng.chance(stays)) fault = {};
+  };
+  const auto thin = [&](auto&... fault) { (thin_one(fault), ...); };
+  NetworkOptions& network = options.network;
+  thin(network.loss_ppm, network.duplicate_ppm, network.reorder_ppm, network.tail_ppm,
+       network.flip_ppm, network.bytes_per_second, network.queue_max, network.straggler_ppm,
+       network.late_answer_ppm, network.impossible_ppm);
+  DiskOptions& disk = options.disk;
+  thin(disk.write_error_ppm, disk.sync_error_ppm, disk.read_error_ppm, disk.short_ppm,
+       disk.writeback_ppm, disk.garbage_ppm, disk.lying_sync_ppm);
+  FaultOptions& faults = options.faults;
+  thin(faults.process_crash_every, faults.machine_crash_every, faults.power_cut_every,
+       faults.pause_every, faults.partition_every, faults.one_way_every, faults.jam_every,
+       faults.client_cut_every, faults.reset_every, faults.clock_jump_every, faults.stall_every,
+       faults.disk_full_every, faults.rot_every, faults.shape_every, faults.swizzle_every,
+       faults.drift_change_every, faults.effect_crash_every, faults.bad_sector_every,
+       faults.stale_read_every, faults.misdirected_read_every, faults.misdirected_write_every,
+       faults.lost_file_every, faults.wipe_every, faults.coup_every, faults.relapse_every,
+       faults.lost_vote_every, faults.left_out_max, faults.bad_sector_meta_ppm,
+       faults.lost_vote_unreadable_ppm, faults.upgrade_every, faults.kind_loss_every,
+       faults.stale_last_ppm, faults.wrong_start_ppm, faults.stop_every, faults.wrong_members_ppm,
+       faults.recent_pages_ppm, faults.relapse_power_ppm, faults.lost_vote_file_ppm,
+       faults.lost_ids_ppm, faults.left_out_stalled_ppm, faults.mistake_every,
+       faults.roll_back_every, faults.diverge_every, faults.lane_stall_every, faults.io_error_every,
+       faults.command_every, faults.aimed_every, faults.change_every, faults.transfer_every);
+}
+
+/// Any fault beside the focus may depose the leader or excuse a node, and then the strictest checks
+/// are silent.
+void clear_for_focus(WorldOptions& options) {
+  options = calmed(options);
+  options.versions.clear();
+  options.node.check_quorum = options.node.leader_stickiness = true;
+  options.workload.readers = 0;
+}
+
+/// A world of fewer than three nodes gets no focus, because it has no minority that may fail.
+void apply_any_focus(Prng& prng, Draft& draft) {
+  const std::span<const FocusRow> rows = focuses_of(draft.generator);
+  FocusRow chosen = rows[prng.below(rows.size())];
+  if (chosen.kept != kAll && !chance_high(prng, chosen.kept)) {
+    chosen = rows[prng.below(rows.size())];
+  }
+  const Prng own{prng.next(), 0, 0};
+  if (draft.options.nodes >= 3) chosen.focus(own, draft.options);
+}
+
+}  // namespace
+
+void draw_size(Draft& draft) {
+  constexpr u32 kSizes[] = {3, 3, 3, 3, 3, 3, 5, 5, 5, 5, 5, 4, 2, 1, 6, 7};
+  draft.options.nodes = kSizes[draft.prng.below(std::size(kSizes))];
+  draft.options.chaos = octaves(draft.prng, seconds(4), seconds(16));
+}
+
+void draw_short_run(Draft& draft) {
+  if (!draft.toss()) return;
+  draft.options.chaos = draft.options.chaos / 2;
+  draft.options.workload.operations /= 2;
+}
+
+/// Some bugs show only without faults, such as nodes that do everything at the same time.
+void draw_calm(Draft& draft) {
+  draft.is_calm = draft.toss();
+  if (draft.is_calm) draft.options = calmed(draft.options);
+}
+
+/// A focus shows most where the cluster makes progress, so such worlds have fewer other faults.
+/// Logs conflict most where leaders change often, so most other worlds keep all of theirs.
+void draw_fewer_faults(Draft& draft) {
+  Prng& prng = draft.prng;
+  constexpr u64 kEighths[] = {2, 4, 8, 8, 8, 8};
+  const u64 eighths =
+      draft.focuses == 0 ? kEighths[prng.below(std::size(kEighths))] : prng.below(4);
+  thin_faults(prng, {eighths, 8}, draft.options);
+  draft.has_lost_all_faults = eighths == 0;
+}
+
+void draw_aimed_faults(Draft& draft) {
+  const bool on = draft.toss() || draft.has_lost_all_faults;
+  const Duration every = octaves(draft.prng, milliseconds(250), seconds(4));
+  if (on) draft.options.faults.aimed_every = every;
+}
+
+void draw_lone_focus(Draft& draft) {
+  draft.has_lone_focus = draft.toss() && draft.options.nodes >= 3;
+}
+
+void apply_lone_focus(Draft& draft) {
+  clear_for_focus(draft.options);
+  Prng prng = draft.prng;  // A copy: the draws of mixed worlds take the same numbers.
+  apply_any_focus(prng, draft);
+  if (first_version(draft.options) < 0 && prng.chance({1, 2})) {
+    draft.options.node.minor = kOldestMinor;
+    draft.options.node.introductions =
+        false;  // Minor 3 has none, and a new cluster needs them from all.
+  }
+}
+
+void draw_mixed_focuses(Draft& draft) {
+  const u32 count = draft.prng.chance({1, 5}) ? 2 : 1;
+  if (draft.toss()) draft.focuses = count;
+}
+
+void apply_mixed_focuses(Draft& draft) {
+  for (u32 left = draft.focuses; left > 0; --left) {
+    const Draft before = draft;
+    apply_any_focus(draft.prng, draft);
+    if (draft.options.faults.roll_back_every == Duration{0}) continue;
+    // Only a leader that stays notices an older copy, so this focus is applied again, alone.
+    draft = before;
+    draft.has_lone_focus = true;
+    apply_lone_focus(draft);
+    return;
+  }
+}
+
+/// The world has one of the first focuses, and no other fault.
+void draw_early_focus(Draft& draft) {
+  WorldOptions& options = draft.options;
+  const u64 seed = options.seed;
+  const u64 number = stream_of(seed, 0, Stream::swarm_kind).below(draft.share.denominator);
+  if (number >= draft.share.numerator || options.nodes < 3) return;
+  clear_for_focus(options);
+  focuses_of(8)[number].focus(stream_of(seed, 1, Stream::swarm_kind), options);
+}
+
+/// The world has one of the focuses that need the storage of a server, and no other fault.
+void draw_server_focus(Draft& draft) {
+  WorldOptions& options = draft.options;
+  NodeTimes& node = options.node;
+  const u64 number = draft.prng.below(draft.share.denominator);
+  if (number >= draft.share.numerator || options.nodes < 3) return;
+  clear_for_focus(options);
+  node.compacts = node.repairs = node.reserves = node.copies_hints = true;
+  focuses_of(9).last(draft.share.numerator)[number].focus(draft.side_stream(1), options);
+}
+
+WorldOptions calmed(WorldOptions options) {
+  const NetworkOptions network = options.network;
+  const DiskOptions disk = options.disk;
+  options.network = NetworkOptions{};
+  options.network.delay_min = network.delay_min;
+  options.network.delay_mean = network.delay_mean;
+  options.disk = DiskOptions{};
+  options.disk.write_mean = disk.write_mean;
+  options.disk.sync_mean = disk.sync_mean;
+  options.disk.read_mean = disk.read_mean;
+  options.faults = FaultOptions{};
+  options.clock = ClockOptions{};
+  return options;
+}
+
+void draw_from_ranges(Draft& draft) {
+  if (!draft.toss() || needs_steady_leader(draft.options)) return;
+  const WorldOptions before = draft.options;
+  redraw_options(before.seed, {octaves(draft.prng, 2, 15), 32}, draft.options);
+  fit_to_model(before, draft.options);
+}
+
+void draw_trials(Draft& draft) {
+  draft.options.node.power_trials_ppm = draft.maybe(125'000, 1'000'000);
+  draft.options.node.connection_trial = draft.toss() && draft.options.type == &kv::key_value_type();
+}
+
+}  // namespace snowflk::sim::swarm

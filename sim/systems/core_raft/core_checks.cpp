@@ -1,0 +1,53 @@
+#include "sim/systems/core_raft/core_checks.hpp"
+
+#include "sim/base/record.hpp"
+#include "sim/systems/core_raft/true_beliefs.hpp"
+
+namespace snowflk::sim {
+
+CoreRaftChecks::CoreRaftChecks(const WorldOptions& options)
+    : RaftChecks(options, ElectionSafety{false}),
+      refinement_(options.nodes, founders_of(options)),
+      election_patience_(options.node.election_timeout_min),
+      undisturbed_leader_(options.node.election_timeout_min),
+      leader_sticks_(options.node.leader_stickiness) {}
+
+void CoreRaftChecks::check_votes(const StepView& view) {
+  const bool leader_heard = hears_leader(view);
+  if (leader_heard || !view.events.empty()) keep(election_patience_.observe(view, leader_heard));
+  if (leader_sticks_) keep(undisturbed_leader_.observe(view, leader_heard));
+  if (view.sends.empty() && view.events.empty()) return;
+  keep(vote_once_.observe(view));
+  keep(echoes_own_term(view));
+  keep(fresh_read_ids_.observe(view));
+  keep(acknowledged_entries_.observe(view));
+  keep(election_restriction_.observe(view));
+}
+
+void CoreRaftChecks::check_leadership(const StepView& view) {
+  keep(stands_at_timeout_.observe(view));
+  keep(leader_append_only_.observe(view));
+  if (view.role != raft::Role::leader) return;
+  keep(match_index_rises_.observe(view));
+  keep(whole_terms_skipped_.observe(view));
+}
+
+void CoreRaftChecks::check_step(const World& /*world*/, const StepView& view) {
+  check_votes(view);
+  check_leadership(view);
+  keep(pre_vote_rules_.observe(view));
+  if (!view.events.empty()) {
+    keep(commit_restriction_.observe(view));
+    check_figure3(view);
+    keep(contradictions_.observe(view));
+    committed_log_.observe(view);
+  }
+  keep(refinement_.observe(view));
+}
+
+void CoreRaftChecks::check_host(const World& world, const StepRecord& record,
+                                const StepView& view) {
+  if (!record.stopped) keep(true_beliefs(world, view));
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,47 @@
+// The checkers for core/raft. A full node runs its own between these groups.
+#pragma once
+
+#include "sim/check/raft/refinement.hpp"
+#include "sim/systems/core_raft/contradictions.hpp"
+#include "sim/systems/core_raft/election_patience.hpp"
+#include "sim/systems/core_raft/figure2_rules.hpp"
+#include "sim/systems/core_raft/fresh_read_ids.hpp"
+#include "sim/systems/core_raft/lost_time.hpp"
+#include "sim/systems/core_raft/member_rules.hpp"
+#include "sim/systems/core_raft/undisturbed_leader.hpp"
+#include "sim/systems/raft/raft_checks.hpp"
+
+namespace snowflk::sim {
+
+class CoreRaftChecks : public RaftChecks {
+ public:
+  explicit CoreRaftChecks(const WorldOptions& options);
+  [[nodiscard]] std::unique_ptr<Checks> clone() const override {
+    return std::make_unique<CoreRaftChecks>(*this);
+  }
+
+ protected:
+  void check_step(const World& world, const StepView& view) override;
+  void check_host(const World& world, const StepRecord& record, const StepView& view) override;
+  void check_votes(const StepView& view);
+  void check_leadership(const StepView& view);
+
+  AcknowledgedEntries acknowledged_entries_;
+  PreVoteRules pre_vote_rules_;
+  CommitRestriction commit_restriction_;
+  Contradictions contradictions_;
+  // It runs last: it finds most of what the others find, but their messages name the broken rule.
+  Refinement refinement_;
+
+ private:
+  ElectionPatience election_patience_;
+  UndisturbedLeader undisturbed_leader_;
+  FreshReadIds fresh_read_ids_;
+  ElectionRestriction election_restriction_;
+  StandsAtTimeout stands_at_timeout_;
+  MatchIndexRises match_index_rises_;
+  WholeTermsSkipped whole_terms_skipped_;
+  bool leader_sticks_;
+};
+
+}  // namespace snowflk::sim

@@ -1,0 +1,141 @@
+#include "sim/systems/core_raft/figure2_rules.hpp"
+
+#include <algorithm>
+
+#include "core/base/describe.hpp"
+#include "core/node/membership/versions.hpp"
+#include "core/node/node.hpp"
+#include "sim/base/frames_seen.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+/// "a majority of matchIndex[i] >= N"
+bool majority_has(const StepView& view, LogIndex index) {
+  const raft::Raft* raft = view.raft;
+  if (raft == nullptr || raft->role() != raft::Role::leader) return true;  // it has stepped down
+  // Another configuration may have followed the commit. Then `refinement` judges it.
+  if (raft->configuration_index() > index) {
+    bool changed = false;
+    for_each_event(view, Overloaded{[&](const raft::ConfigurationUsed&) { changed = true; },
+                                    [](const auto&) {}});
+    if (changed) return true;
+  }
+  return raft->configuration().holds_for_majority(
+      [&](NodeId voter) { return raft->progress(voter).match_index >= index; });
+}
+
+}  // namespace
+
+Finding ElectionRestriction::observe(const StepView& view) {
+  for (const node::Send& send : view.sends) {
+    const auto request = vote_request_in(send.frame);
+    if (!request) continue;
+    candidacies_[Candidacy{.term = request->term, .candidate = view.node}] =
+        LogEnd{.last_term = request->last_log_term, .last_index = request->last_log_index};
+  }
+  Finding finding;
+  for_each_event(view, Overloaded{
+                           [&](const raft::VoteGranted& vote) {
+                             finding = granted(
+                                 view, Candidacy{.term = vote.term, .candidate = vote.candidate});
+                           },
+                           [](const auto&) {},
+                       });
+  return finding;
+}
+
+Finding ElectionRestriction::granted(const StepView& view, const Candidacy& candidacy) const {
+  const auto found = candidacies_.find(candidacy);
+  if (found == candidacies_.end() || view.log == nullptr) return std::nullopt;
+  const LogEnd own{.last_term = view.log->last_term(), .last_index = view.log->last_index()};
+  const LogEnd& other = found->second;
+  view.note_checked("election_restriction");
+  if (other >= own) return std::nullopt;
+  return Violation{.property = "election_restriction",
+                   .kind = ViolationKind::safety,
+                   .sentence = "node " + text_of(view.node) + ", whose log ends with " +
+                               entry_text(own.last_index, own.last_term) + ", voted at " +
+                               text_of(view.at) + " in term " +
+                               std::to_string(candidacy.term.value) + " for node " +
+                               text_of(candidacy.candidate) + ", whose log ends with " +
+                               entry_text(other.last_index, other.last_term)};
+}
+
+Finding CommitRestriction::observe(const StepView& view) {
+  Finding finding;
+  for_each_event(
+      view, Overloaded{
+                [&](const raft::BecameLeader& leader) { leading_[view.node] = leader.term; },
+                [&](const raft::SteppedDown&) { leading_.erase(view.node); },
+                [&](const node::Started&) { leading_.erase(view.node); },
+                [&](const raft::CommitAdvanced& advanced) {
+                  const auto leads = leading_.find(view.node);
+                  if (leads == leading_.end() || view.log == nullptr || finding) return;
+                  view.note_checked("commit_restriction");
+                  const Term term = view.log->term_at(advanced.commit_index);
+                  if (term == leads->second && majority_has(view, advanced.commit_index)) return;
+                  finding = Violation{
+                      .property = "commit_restriction",
+                      .kind = ViolationKind::safety,
+                      .sentence = "node " + text_of(view.node) + ", the leader of term " +
+                                  std::to_string(leads->second.value) + ", wrongly committed " +
+                                  entry_text(advanced.commit_index, term) + " at " +
+                                  text_of(view.at)};
+                },
+                [](const auto&) {},
+            });
+  return finding;
+}
+
+Finding WholeTermsSkipped::observe(const StepView& view) {
+  if (view.role != raft::Role::leader) return std::nullopt;
+  const raft::Raft* raft = view.raft;
+  if (raft == nullptr || raft->role() != raft::Role::leader) return std::nullopt;
+  Finding finding = judge(view);
+  // An install leads to a new probe, which may wait for its entries from the disk.
+  if (peek_kind(view.heard) == wire::kKindOf<wire::InstallSnapshotReply>) {
+    probes_.erase({.leader = view.node, .follower = view.heard_from});
+  }
+  for (const node::Send& send : view.sends) {
+    if (peek_kind(send.frame) != wire::kKindOf<raft::AppendEntries>) continue;
+    if (!raft->configuration().has(send.to)) continue;
+    if (raft->progress(send.to).state != raft::ProgressState::probe) continue;
+    const auto append = fields_in<raft::AppendEntries>(send.frame);
+    if (!append) continue;
+    probes_[{.leader = view.node, .follower = send.to}] =
+        Probe{.term = append->term, .prev = append->prev_log_index};
+  }
+  return finding;
+}
+
+// Replies to older probes, and replies that a success has overtaken, change nothing.
+Finding WholeTermsSkipped::judge(const StepView& view) const {
+  if (peek_kind(view.heard) != wire::kKindOf<raft::AppendEntriesReply>) return std::nullopt;
+  const auto probe = probes_.find({.leader = view.node, .follower = view.heard_from});
+  const auto reply = fields_in<raft::AppendEntriesReply>(view.heard);
+  if (probe == probes_.end() || !reply || reply->success || view.heard_wrong) return std::nullopt;
+  if (reply->term != view.term || probe->second.term != view.term) return std::nullopt;
+  if (view.state != nullptr && view.state->versions().refuses(view.heard_from)) return std::nullopt;
+  const raft::Raft& raft = *view.raft;
+  if (!raft.configuration().has(view.heard_from)) return std::nullopt;
+  const raft::Progress& progress = raft.progress(view.heard_from);
+  const LogIndex refused = reply->match_index;
+  if (refused != probe->second.prev || refused <= progress.match_index) return std::nullopt;
+  if (refused > raft.log().last_index()) return std::nullopt;  // answers no message of this term
+  if (progress.state != raft::ProgressState::probe) return std::nullopt;
+  view.note_checked("whole_terms_skipped");
+  const LogIndex bound = std::max(reply->conflict_index, progress.match_index);
+  const LogIndex next_probe = progress.next_index.previous();
+  if (next_probe < refused && next_probe <= bound) return std::nullopt;
+  return Violation{
+      .property = "whole_terms_skipped",
+      .kind = ViolationKind::liveness,
+      .sentence = "node " + text_of(view.node) + ", the leader of term " +
+                  std::to_string(view.term.value) + ", probes node " + text_of(view.heard_from) +
+                  " at entry " + std::to_string(next_probe.value) + " next, though their logs " +
+                  "agree at most up to entry " + std::to_string(reply->conflict_index.value) +
+                  " (seen at " + text_of(view.at) + ")"};
+}
+
+}  // namespace snowflk::sim

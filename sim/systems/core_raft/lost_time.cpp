@@ -1,0 +1,135 @@
+#include "sim/systems/core_raft/lost_time.hpp"
+
+#include <utility>
+
+#include "core/base/assert.hpp"
+#include "core/base/describe.hpp"
+#include "core/node/node.hpp"
+#include "sim/base/frames_seen.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+/// In bytes of payload. A log with less room than this counts as full.
+constexpr u64 kLeastRoom = 4096;
+
+Violation costs_time(const StepView& view, std::string property, const std::string& what) {
+  return Violation{.property = std::move(property),
+                   .kind = ViolationKind::liveness,
+                   .sentence = "node " + text_of(view.node) + " " + what + " at " +
+                               text_of(view.at) + ", in term " + std::to_string(view.term.value)};
+}
+
+template <class T>
+T& of_node(OfNodes<T>& values, NodeId node) {
+  SNOWFLK_ASSERT(node.value >= 1);
+  SNOWFLK_ASSERT(node.value <= values.size());
+  return values[node.value - 1];
+}
+
+bool leads(const raft::Raft* raft) { return raft != nullptr && raft->role() == raft::Role::leader; }
+
+}  // namespace
+
+// ---- Pre-votes -------------------------------------------------------------------------------
+
+void PreVoteRules::hear(const StepView& view, PreVoteState& state) {
+  if (peek_kind(view.heard) != wire::kKindOf<raft::PreVoteReply> || view.heard_wrong) return;
+  const auto reply = fields_in<raft::PreVoteReply>(view.heard);
+  if (!reply || !reply->vote_granted || reply->term != state.asked) return;
+  state.promised |= 1U << (view.heard_from.value - 1);
+}
+
+Finding PreVoteRules::observe(const StepView& view) {
+  Finding finding;
+  PreVoteState& state = of_node(nodes_, view.node);
+  hear(view, state);
+  for_each_event(
+      view, Overloaded{
+                [&](const raft::PreVoteStarted& pre_vote) {
+                  state.asked = pre_vote.term;
+                  state.promised = 1U << (view.node.value - 1);
+                },
+                [&](const raft::ElectionStarted& election) {
+                  if (view.told_to_campaign) return;
+                  if (peek_kind(view.heard) == wire::kKindOf<raft::TimeoutNow>) return;
+                  const auto promised = [&](NodeId id) {
+                    return (state.promised >> (id.value - 1) & 1) != 0;
+                  };
+                  const raft::Raft* raft = view.raft;
+                  const bool enough =
+                      raft == nullptr || raft->configuration().holds_for_majority(promised);
+                  view.note_checked("pre_vote_first");
+                  if (election.term == state.asked && enough) return;
+                  finding = costs_time(view, "pre_vote_first",
+                                       "started an election without the promises of a majority");
+                },
+                [](const auto&) {},
+            });
+  if (!finding && !view.sends.empty()) finding = promised(view, state);
+  const raft::Raft* raft = view.raft;
+  state.deadline = raft == nullptr ? kNever : raft->deadline();
+  return finding;
+}
+
+/// Skips steps with events or with a reply to entries, because those may change the deadline too. A
+/// promise that waited for the disk leaves in a step that has neither.
+Finding PreVoteRules::promised(const StepView& view, const PreVoteState& before) const {
+  const raft::Raft* raft = view.raft;
+  if (raft == nullptr || !view.events.empty()) return std::nullopt;
+  bool promise = false;
+  for (const node::Send& send : view.sends) {
+    const auto kind = peek_kind(send.frame);
+    if (kind == wire::kKindOf<raft::AppendEntriesReply>) return std::nullopt;
+    if (kind != wire::kKindOf<raft::PreVoteReply>) continue;
+    const auto reply = message_in<raft::PreVoteReply>(send.frame);
+    promise = promise || (reply && reply->vote_granted);
+  }
+  if (!promise) return std::nullopt;
+  if (raft->options().leader_stickiness) view.note_checked("no_promise_by_a_leader");
+  if (leads(raft) && raft->options().leader_stickiness) {
+    return costs_time(view, "no_promise_by_a_leader",
+                      "leads, but promised its vote to another node");
+  }
+  view.note_checked("promise_changes_nothing");
+  if (raft->deadline() == before.deadline) return std::nullopt;
+  return costs_time(view, "promise_changes_nothing",
+                    "delayed its own election because it promised its vote to another node");
+}
+
+// ---- Match indexes ---------------------------------------------------------------------------
+
+Finding MatchIndexRises::observe(const StepView& view) {
+  const raft::Raft* raft = view.raft;
+  if (!leads(raft)) return std::nullopt;
+  view.note_checked("match_index_rises");
+  Leadership& seen = of_node(leaderships_, view.node);
+  if (seen.term != view.term) seen = Leadership{.term = view.term};
+  for (const NodeId member : raft->configuration().ids()) {
+    const LogIndex match = raft->progress(member).match_index;
+    const LogIndex before = std::exchange(of_node(seen.match, member), match);
+    if (match >= before) continue;
+    return costs_time(view, "match_index_rises",
+                      "knew that node " + text_of(member) + " has entry " +
+                          std::to_string(before.value) + ", but forgot it");
+  }
+  return std::nullopt;
+}
+
+// ---- Room ------------------------------------------------------------------------------------
+
+// A leader may run out of room at the end of a step, when the next batch is made. So it has one
+// more step to react.
+Finding LeaderHasRoom::observe(const StepView& view) {
+  const raft::Raft* raft = view.raft;
+  const bool full = leads(raft) && view.state->store().out_of_space(kLeastRoom) &&
+                    !raft->configuration().is_only_voter(view.node);
+  const bool before = std::exchange(of_node(without_room_, view.node), full);
+  if (full || (leads(raft) && view.state->store().lacks_space())) {
+    view.note_checked("leader_has_room");
+  }
+  if (!full || !before) return std::nullopt;
+  return costs_time(view, "leader_has_room", "still leads, but has no room for another entry");
+}
+
+}  // namespace snowflk::sim

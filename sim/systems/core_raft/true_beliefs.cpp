@@ -1,0 +1,78 @@
+#include "sim/systems/core_raft/true_beliefs.hpp"
+
+#include <fmt/format.h>
+
+#include "core/node/membership/versions.hpp"
+#include "sim/base/frames_seen.hpp"
+#include "sim/systems/core_raft/drawn_step.hpp"
+#include "sim/world/world.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+Violation false_belief(const StepView& view, const char* rule, const std::string& belief) {
+  return {.property = "true_beliefs",
+          .kind = ViolationKind::safety,
+          .sentence = fmt::format("node {} wrongly believes at {} that {}", view.node.value,
+                                  text_of(view.at), belief),
+          .rule = rule};
+}
+
+/// Within the leader's term, the follower's log or snapshot has what the leader counts.
+Finding judge_match(const StepView& view, const Host& peer) {
+  const raft::Raft* raft = peer.running ? peer.node->raft() : nullptr;
+  if (raft == nullptr || raft->hard_state().current_term != view.term) return std::nullopt;
+  if (peer.rolled_back || peer.wiped || peer.disk.counters().lies != 0) {
+    return view.skip("true_beliefs", SkipReason::damaged_disk);
+  }
+  view.note_checked("true_beliefs");
+  const LogIndex match = view.raft->progress(peer.id).match_index;
+  const Term term = view.log->term_at(match);
+  if (raft->log().contains(match, term) && peer.node->durable_index() >= match) return std::nullopt;
+  return false_belief(view, "log",
+                      fmt::format("node {} has stored {}", peer.id.value, entry_text(match, term)));
+}
+
+Finding judge_versions(const World& world, const StepView& view) {
+  for (const Host& peer : world.lives().hosts()) {
+    const u16 believed = view.state->versions().of(peer.id);
+    if (believed <= minor_of(world.options().node.minor, peer.newest_version)) continue;
+    return false_belief(view, "version",
+                        fmt::format("node {} has run version {}", peer.id.value, believed));
+  }
+  return std::nullopt;
+}
+
+/// A node opens its directory by this list after an install or a repair.
+Finding judge_listing(const StepView& view, const Disk& disk) {
+  if (!view.state->disk_is_settled() || disk.counters().ordered_errors != 0) return std::nullopt;
+  for (const auto& [file, size] : view.state->files()) {
+    if (!disk.has(file)) return false_belief(view, "files", "it has " + file_name(file));
+  }
+  return std::nullopt;
+}
+
+/// Operators are alerted by this, and peers are told.
+bool claims_full_disk_wrongly(const StepView& view, const Disk& disk) {
+  if (view.state == nullptr || disk.counters().no_space + disk.counters().ordered_errors != 0) {
+    return false;
+  }
+  return view.state->is_full() || (view.raft != nullptr && view.state->is_short_of_room());
+}
+
+}  // namespace
+
+Finding true_beliefs(const World& world, const StepView& view) {
+  if (claims_full_disk_wrongly(view, world.host(view.node).disk)) {
+    return false_belief(view, "disk_full", "its disk is full");
+  }
+  if (view.raft == nullptr || !view.halt.empty()) return std::nullopt;
+  const bool hears_member = view.role == raft::Role::leader && !view.heard.empty() &&
+                            view.raft->configuration().has(view.heard_from);
+  if (hears_member) return judge_match(view, world.host(view.heard_from));
+  if (view.state == nullptr || !is_drawn_for_copy(view, 16)) return std::nullopt;
+  const Finding finding = judge_versions(world, view);
+  return finding ? finding : judge_listing(view, world.host(view.node).disk);
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,36 @@
+// The defaults of System that need higher layers than its header may include.
+#include "sim/check/convergence/rules.hpp"
+#include "sim/faults/common_faults.hpp"
+#include "sim/hunt/scout.hpp"
+#include "sim/scenario/run/run_state.hpp"
+
+namespace snowflk::sim {
+
+bool ScriptRules::prepare_script(scenario::RunState& run) const {
+  if (!run.scenario->by_hand.empty()) take_over(run, run.scenario->by_hand);
+  return true;
+}
+
+bool ScriptRules::wake(scenario::RunState& run, const scenario::Step& /*step*/, NodeId node) const {
+  run.controls().pass_deadline(node);
+  return true;
+}
+
+const FaultEffect* System::fault_effect(FaultClass kind) const {
+  return find_effect(kind, {network_faults(), host_faults()});
+}
+
+NodeId System::fault_target(const World& world) const { return world.leader(); }
+
+std::string System::crash_effect(World& /*world*/, const Fault& fault) const {
+  return std::string{effect_name(fault.effect)};
+}
+
+const ConvergenceRules& System::convergence_rules() const {
+  static const ConvergenceRules kRules;
+  return kRules;
+}
+
+std::unique_ptr<hunt::Coverage> System::make_coverage() const { return nullptr; }
+
+}  // namespace snowflk::sim

@@ -1,0 +1,243 @@
+#include "sim/systems/full/check/full_checks.hpp"
+
+#include <algorithm>
+#include <set>
+
+#include "sim/check/clients/log_order.hpp"
+#include "sim/check/clients/log_replay.hpp"
+#include "sim/systems/core_raft/core_checks.hpp"
+#include "sim/systems/full/check/node/bounded_steps.hpp"
+#include "sim/systems/full/check/node/clean_stops.hpp"
+#include "sim/systems/full/check/node/ends_in_time.hpp"
+#include "sim/systems/full/check/node/fresh_reads.hpp"
+#include "sim/systems/full/check/node/leases.hpp"
+#include "sim/systems/full/check/node/rare_steps.hpp"
+#include "sim/systems/full/check/node/stamp_pace.hpp"
+#include "sim/systems/full/check/node/stamps_never_fall.hpp"
+#include "sim/systems/full/check/node/true_deadline.hpp"
+#include "sim/systems/full/check/node/true_removal.hpp"
+#include "sim/systems/full/check/state/keydir_matches_map.hpp"
+#include "sim/systems/full/check/state/no_early_expiry.hpp"
+#include "sim/systems/full/check/state/state_digest.hpp"
+#include "sim/systems/full/check/state/true_alarms.hpp"
+#include "sim/systems/full/check/state/typed_rules.hpp"
+#include "sim/systems/full/check/state/typed_states.hpp"
+#include "sim/systems/full/check/storage/comes_back.hpp"
+#include "sim/systems/full/check/storage/disk_rules.hpp"
+#include "sim/systems/full/check/storage/kept_for_others.hpp"
+#include "sim/systems/full/check/storage/log_end_recorded.hpp"
+#include "sim/systems/full/check/storage/metadata.hpp"
+#include "sim/systems/full/check/storage/refusals.hpp"
+#include "sim/systems/full/check/storage/snapshot_rules.hpp"
+#include "sim/systems/full/faults/tampering.hpp"
+#include "sim/systems/full/node/full_node.hpp"
+#include "snowflk/any_machine.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+/// A world has so few kinds of power cuts that the end of its shrunk schedule can try them all.
+constexpr u64 kPowerCutDraws = 6;
+
+class FullChecks final : public CoreRaftChecks {
+ public:
+  explicit FullChecks(const WorldOptions& options)
+      : CoreRaftChecks(options),
+        bounded_steps_(options.node),
+        clean_stops_(options),
+        power_trials_ppm_(options.node.power_trials_ppm) {}
+  [[nodiscard]] std::unique_ptr<Checks> clone() const override {
+    return std::make_unique<FullChecks>(*this);
+  }
+
+  void look(const World& world) override;
+  void probe_nodes(const World& world) override;
+  void stop_probing() override { power_trials_ppm_ = 0; }
+  [[nodiscard]] bool exceeds_fault_model(const World& world, const Finding& found) const override;
+
+ protected:
+  void check_step(const World& world, const StepView& view) override;
+  void check_host(const World& world, const StepRecord& record, const StepView& view) override;
+  void check_replies(const World& world, const PlainRun& plain, bool searches) override;
+
+ private:
+  void check_events(const StepView& view);
+  void try_power_cut(const World& world, NodeId id, u64 draw);
+  void compare_states(const World& world, const PlainRun& plain);
+  Finding compare_keydirs(const World& world, const PlainRun& plain);
+
+  BoundedSteps bounded_steps_;
+  OrderlyTransfers orderly_transfers_;
+  LeaderHasRoom leader_has_room_;
+  CleanStops clean_stops_;
+  SnapshotRules snapshot_rules_;
+  KeptForOthers kept_for_others_;
+  StampPace stamp_pace_;
+  NoEarlyExpiry no_early_expiry_;
+  TypedStates typed_states_;
+  StateDigest state_digest_;
+  StampsNeverFall stamps_never_fall_;
+  TrueAlarms true_alarms_;
+  TrueRemoval true_removal_;
+  Leases leases_;
+  ModelAgrees model_agrees_;
+  LogEndRecorded log_end_recorded_;
+  RareSteps rare_steps_;
+  std::set<NodeId> only_voters_;  // Each of these has been the only voter at some time.
+  u32 power_trials_ppm_;
+};
+
+void FullChecks::check_step(const World& /*world*/, const StepView& view) {
+  keep(bounded_steps_.observe(view));
+  check_votes(view);
+  if (!view.sends.empty() || !view.events.empty()) {
+    keep(orderly_transfers_.observe(view));
+    keep(removed_stays_out(view));
+  }
+  check_leadership(view);
+  keep(leader_has_room_.observe(view));
+  keep(pre_vote_rules_.observe(view));
+  keep(clean_stops_.observe(view));
+  keep(snapshot_rules_.observe(view));
+  keep(kept_for_others_.observe(view));
+  keep(kept_for_others_.judge_permissions(view));
+  keep(stamp_pace_.observe(view));
+  no_early_expiry_.observe(view);
+  if (!view.events.empty()) check_events(view);
+  if (!view.events.empty() || !view.reads.empty()) keep(true_alarms_.observe(view));
+  keep(refinement_.observe(view));
+}
+
+void FullChecks::check_events(const StepView& view) {
+  keep(commit_restriction_.observe(view));
+  check_figure3(view);
+  if (view.raft != nullptr && view.raft->configuration().is_only_voter(view.node)) {
+    only_voters_.insert(view.node);
+  }
+  keep(typed_states_.observe(view));
+  keep(state_digest_.observe(view));
+  keep(stamps_never_fall_.observe(view));
+  keep(contradictions_.observe(view));
+  committed_log_.observe(view);
+}
+
+void FullChecks::check_host(const World& world, const StepRecord& record, const StepView& view) {
+  const Host& host = world.host(record.node);
+  keep(disk_rules(host, *record.effects, judged()));
+  keep(hint_copy_is_used(view, host.disk));
+  keep(true_removal_.observe(world, record.node, judged()));
+  if (world.options().node.leases) keep(leases_.observe(world, record.node, judged()));
+  if (!view.events.empty()) model_agrees_.observe(view, host.disk);
+  if (host.node->options().records_log_end) keep(log_end_recorded_.observe(host, view));
+  if (record.stopped) keep(true_halt(host, record));
+  if (record.stopped || violation()) return;
+  keep(vote_is_durable(host, view));
+  keep(bounded_steps_.observe_work(view));
+  keep(true_deadline(view));
+  keep(fresh_reads(world, view, {committed_log_.entries().size()}));
+  if (power_trials_ppm_ != 0 && rare_steps_.is_due(view, *record.effects, power_trials_ppm_)) {
+    try_power_cut(world, record.node, mix64(view.event) % kPowerCutDraws);
+  }
+  if (!violation()) CoreRaftChecks::check_host(world, record, view);
+}
+
+void FullChecks::try_power_cut(const World& world, NodeId id, u64 draw) {
+  if (violation()) return;
+  const LogIndex applied{committed_log_.entries().size()};
+  if (draw % 3 == 2) keep(ends_in_time(world.host(id), world.now(), draw % 2 == 0, judged()));
+  keep(comes_back(
+      world, id, world.options().seed * kPowerCutDraws + draw,
+      {vote_once_, acknowledged_entries_, state_digest_, model_agrees_, applied, judged()}));
+}
+
+void FullChecks::probe_nodes(const World& world) {
+  if (power_trials_ppm_ == 0) return;
+  for (const NodeId id : world.nodes()) {
+    for (u64 draw = 0; draw < kPowerCutDraws; ++draw) try_power_cut(world, id, draw);
+  }
+}
+
+void FullChecks::compare_states(const World& world, const PlainRun& plain) {
+  judged().note("refusal_without_rot");
+  keep(unexcused_refusal(world, any_has_diverged(world) || true_alarms_.learner_has_more()));
+  if (violation()) return;
+  const kv::Service& service = kv::service_of(world.options().type);
+  if (service.type() == nullptr) {
+    keep(compare_keydirs(world, plain));
+    return keep(model_agrees_.judge(plain, starting_entries_, judged()));
+  }
+  judged().note("equal_states");
+  keep(compare_typed_states(world, plain));
+  if (service.type()->has_check()) judged().note("invariant");
+  if (!violation()) keep(typed_rules(plain, service));
+}
+
+/// Replays the log once: the nodes are visited in the order of their applied index.
+Finding FullChecks::compare_keydirs(const World& world, const PlainRun& plain) {
+  std::vector<NodeId> nodes;
+  for (u32 id = 1; id <= world.size(); ++id) {
+    const bool runs = world.is_up(NodeId{id}) && full_node(world, NodeId{id}).raft() != nullptr;
+    if (runs) nodes.push_back(NodeId{id});
+  }
+  std::ranges::sort(nodes, {},
+                    [&](NodeId id) { return std::pair{full_node(world, id).applied_index(), id}; });
+  LogReplay replay{plain.history(), starting_entries_};
+  for (const NodeId id : nodes) {
+    const u64 applied = full_node(world, id).applied_index().value;
+    SNOWFLK_ASSERT(applied <= committed_log_.entries().size());
+    if (!replay.advance_to(plain.log(), applied)) {
+      return std::nullopt;  // check_replies() reports it.
+    }
+    judged().note("keydir_matches_map");
+    const Instant now{world.now().value};
+    // If the world has tampered with a key, the convergence test checks that key.
+    const std::string_view spared = any_has_diverged(world) ? kPlantedKey : std::string_view{};
+    // A node may have lost a value while it was the only voter.
+    const bool inherits = std::ranges::any_of(only_voters_, [&](NodeId other) {
+      return other != id && was_blemished(world.host(other));
+    });
+    if (Finding finding = keydir_matches_map(world.host(id), replay.map(), now, spared, inherits)) {
+      return finding;
+    }
+    if (Finding finding = deadlines_match_model(world.host(id), replay.model())) return finding;
+  }
+  return std::nullopt;
+}
+
+void FullChecks::look(const World& world) {
+  if (violation()) return;
+  compare_states(world,
+                 PlainRun{world.history(), committed_log_, world.options(), starting_entries_});
+}
+
+void FullChecks::check_replies(const World& world, const PlainRun& plain, bool searches) {
+  const kv::Service& service = kv::service_of(world.options().type);
+  if (service.type() != nullptr) {
+    judged().note("rebuilt_state");
+    keep(judge_by_type(plain.history(), plain.log(), service));
+    return compare_states(world, plain);
+  }
+  CoreRaftChecks::check_replies(world, plain, searches);
+  keep(no_early_expiry_.judge(plain, world.options().node, stamp_pace_.leaps(), judged()));
+  if (!violation()) compare_states(world, plain);
+}
+
+bool FullChecks::exceeds_fault_model(const World& world, const Finding& found) const {
+  if (divergence_must_stay(world)) return true;
+  if (!found || found->property != "convergence") return false;
+  // A new cluster needs all its initial members, so it need not converge if one is lost too early.
+  const auto initial = world.lives().hosts().first(founders_of(world.options()));
+  const auto is_harmed = [](const Host& at) {
+    return at.lasting != LastingFault::none || !at.disk.damages().empty();
+  };
+  return world.options().node.introductions && !std::ranges::all_of(initial, &Host::has_started) &&
+         std::ranges::any_of(initial, is_harmed);
+}
+
+}  // namespace
+
+std::unique_ptr<Checks> make_full_checks(const WorldOptions& options) {
+  return std::make_unique<FullChecks>(options);
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,85 @@
+#include "sim/systems/full/check/node/bounded_steps.hpp"
+
+#include <fmt/format.h>
+
+#include "core/machine/reply.hpp"
+#include "core/node/node.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+Violation broken(const StepView& view, ViolationKind kind, const std::string& how) {
+  return Violation{
+      .property = "bounded_steps",
+      .kind = kind,
+      .sentence = fmt::format("node {} {} (at {})", text_of(view.node), how, text_of(view.at))};
+}
+
+bool is_error(Bytes reply) {
+  return !reply.empty() && reply.front() == static_cast<std::byte>(machine::ReplyKind::error);
+}
+
+/// The size of all replies, and the size without the last one. Errors do not count: they are short,
+/// and a node that loses leadership sends them all at once.
+struct Replied {
+  u64 bytes = 0;
+  u64 before_last = 0;
+};
+Replied replied(const StepView& view) {
+  Replied sum;
+  for (const node::Reply& reply : view.replies) {
+    if (is_error(reply.reply)) continue;
+    sum.before_last = sum.bytes;
+    sum.bytes += reply.reply.size();
+  }
+  return sum;
+}
+
+}  // namespace
+
+Finding BoundedSteps::observe(const StepView& view) const {
+  if (view.events.empty() && view.replies.empty()) return std::nullopt;
+  view.note_checked("bounded_steps");
+  u32 applies = 0;
+  for_each_event(view, Overloaded{[&](const node::Applied&) { applies += 1; }, [](const auto&) {}});
+  const Replied replies = replied(view);
+  if (applies > applies_max_) {
+    return broken(view, ViolationKind::safety,
+                  fmt::format("applied {} entries in one step, more than its bound of {}", applies,
+                              applies_max_));
+  }
+  // "The last reply may exceed it" (core/node/api/options.hpp)
+  if (replies.before_last >= reply_bytes_max_) {
+    return broken(view, ViolationKind::safety,
+                  fmt::format("wrote {} bytes of replies in one step, though the first {} had "
+                              "already reached its bound of {}",
+                              replies.bytes, replies.before_last, reply_bytes_max_));
+  }
+  const bool reached = applies == applies_max_ || replies.bytes >= reply_bytes_max_;
+  const bool runs = view.state != nullptr && view.state->phase() == node::Phase::running;
+  if (!reached || !runs || view.deadline <= view.clock) return std::nullopt;
+  return broken(view, ViolationKind::liveness,
+                "reached a bound in one step, but does not ask for the next one at once");
+}
+
+Finding BoundedSteps::observe_work(const StepView& view) {
+  Spent& spent = spent_[view.node.value - 1];
+  if (view.heard.empty()) spent = {};
+  const node::Options& options = view.state->options();
+  if (view.log == nullptr || options.version < 6) return std::nullopt;
+  const char* reached = nullptr;
+  const auto count = [&](const node::Applied& applied) {
+    if (spent.applied_bytes >= options.bounds.work_per_wake_max) reached = "work";
+    if (spent.derived_bytes > options.bounds.derived_bytes_max) reached = "computed values";
+    if (applied.index < view.log->first_index()) return;
+    const raft::EntryInfo& entry = view.log->entry(applied.index);
+    if (entry.kind == raft::EntryKind::command) spent.applied_bytes += entry.size;
+  };
+  for_each_event(view, Overloaded{count, [](const auto&) {}});
+  spent.derived_bytes = view.state->store().derived_load();
+  if (reached == nullptr) return std::nullopt;
+  return broken(view, ViolationKind::safety,
+                fmt::format("applied an entry after it had reached its bound on {}", reached));
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,146 @@
+#include "sim/systems/full/check/node/clean_stops.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "core/machine/reply.hpp"
+#include "core/node/node.hpp"
+#include "sim/base/frames_seen.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+/// A drawn waiting time is at most this many times its mean (sim/base/random.hpp).
+constexpr i64 kLongestTail = 44;
+
+/// Whether nodes are only stopped and started, one by one, and messages only take time.
+bool has_only_stops(const WorldOptions& options) {
+  if (!options.faults.stop_one_by_one || options.faults.stop_every == Duration{0}) return false;
+  bool others = false;
+  for (const FaultRow& row : kFaultRows) {
+    others |= row.kind != FaultClass::stop && options.faults.*row.every != Duration{0};
+  }
+  others |= options.faults.left_out_max != 0;
+  const NetworkOptions& network = options.network;
+  const DiskOptions& disk = options.disk;
+  for (const u32 share :
+       {network.loss_ppm, network.flip_ppm, network.tail_ppm, network.impossible_ppm,
+        network.queue_max, disk.write_error_ppm, disk.sync_error_ppm, disk.read_error_ppm}) {
+    others |= share != 0;
+  }
+  // A request must outlast the elections that stops lead to.
+  const Duration elections = options.node.election_timeout_max * 8;
+  // A stopping leader stays for a heartbeat after it has heard of the next one. By then, the others
+  // must know it too, and what they forwarded must have arrived.
+  const Duration slowest = network.delay_min + network.delay_mean * kLongestTail;
+  const bool quick = slowest * 2 <= options.node.heartbeat_interval;
+  // A node that has no room to park a request passes its refusal on.
+  const u64 requests = u64{options.workload.clients} * options.workload.pipeline;
+  others |= options.node.parked_requests_max < requests;
+  return !others && quick && disk.capacity_bytes == 0 && options.node.request_timeout >= elections;
+}
+
+Violation unanswered(const std::string& sentence) {
+  return {.property = "clean_stops", .kind = ViolationKind::liveness, .sentence = sentence};
+}
+
+}  // namespace
+
+CleanStops::CleanStops(const WorldOptions& options)
+    : grace_(options.node.election_timeout_max * 4),
+      only_stops_(has_only_stops(options)),
+      told_(options.nodes),
+      handed_over_(options.nodes) {}
+
+Finding CleanStops::observe(const StepView& view) {
+  if (view.booted) told_[view.node.value - 1].reset();
+  if (view.told_to_stop) told_[view.node.value - 1] = view.clock;
+  only_stops_ &= view.undisturbed;
+  // A program that is too old for its log halts by itself. To the others that is a crash.
+  only_stops_ &= view.halt.empty() || told_[view.node.value - 1].has_value();
+  if (only_stops_ && !view.replies.empty()) {
+    if (Finding finding = answers(view)) return finding;
+  }
+  if (!told_[view.node.value - 1]) return std::nullopt;
+  view.note_checked("clean_stops");
+  if (view.state != nullptr) grace_ = view.state->options().election_timeout_max * 4;
+  if (Finding finding = steps_down(view)) return finding;
+  if (view.halt.empty()) return stays(view);
+  Finding finding = halts(view);
+  if (!finding && only_stops_) finding = lingers(view);
+  handed_over_[view.node.value - 1].reset();
+  told_[view.node.value - 1].reset();
+  return finding;
+}
+
+Finding CleanStops::steps_down(const StepView& view) {
+  bool stops = false;
+  for_each_event(view, Overloaded{[&](const raft::SteppedDown& event) {
+                                    stops = event.reason == raft::StepDownReason::stopping;
+                                  },
+                                  [](const auto&) {}});
+  if (stops) handed_over_[view.node.value - 1] = view.clock;
+  if (!stops || view.state == nullptr || view.state->proposed() == 0) return std::nullopt;
+  return unanswered(fmt::format(
+      "node {} was told to stop, and gave up its leadership at {} before it had committed {} "
+      "accepted commands",
+      view.node.value, text_of(view.at), view.state->proposed()));
+}
+
+Finding CleanStops::stays(const StepView& view) const {
+  if (view.deadline <= *told_[view.node.value - 1] + grace_) return std::nullopt;
+  return unanswered(
+      fmt::format("node {} was told to stop, but at {} it plans to run on past its deadline",
+                  view.node.value, text_of(view.at)));
+}
+
+Finding CleanStops::halts(const StepView& view) const {
+  const node::Halt& halt = view.halt.front();
+  const bool in_time = view.clock - *told_[view.node.value - 1] < grace_;
+  if (halt.kind != node::HaltKind::stopped || halt.given_up == 0 || !in_time) return std::nullopt;
+  return unanswered(fmt::format(
+      "node {} was told to stop, and ended at {} without an answer to {} accepted requests, though "
+      "it had more time",
+      view.node.value, text_of(view.at), halt.given_up));
+}
+
+/// The others may hear of the next leader later than the old one does, and still forward to it.
+Finding CleanStops::lingers(const StepView& view) const {
+  const std::size_t at = view.node.value - 1;
+  if (!handed_over_[at] || view.clock - *told_[at] >= grace_ / 2) return std::nullopt;
+  bool hears_next = false;
+  for_each_event(view, Overloaded{[&](const raft::LeaderFollowed&) { hears_next = true; },
+                                  [](const auto&) {}});
+  if (!hears_next) return std::nullopt;
+  return unanswered(
+      fmt::format("node {} gave up its leadership at {} by its clock, and ended as soon as it "
+                  "heard of the next leader",
+                  view.node.value, text_of(*handed_over_[at])));
+}
+
+Finding CleanStops::answers(const StepView& view) const {
+  for (const node::Reply& reply : view.replies) {
+    const auto decoded = machine::decode_reply(reply.reply);
+    if (!decoded || decoded->head().kind != machine::ReplyKind::error) continue;
+    // A node that is itself stopping may pass the refusal on: it cannot wait for the next leader.
+    // So may one whose leader has answered a later command of the client, which keeps their order.
+    const bool passes_on = peek_kind(view.heard) == wire::kKindOf<wire::ForwardReply> &&
+                           as_text(view.heard).contains(machine::kNoLeaderText) &&
+                           !told_[view.node.value - 1];
+    if (passes_on && as_text(decoded->head().bytes) == machine::kNoLeaderText) {
+      return unanswered(
+          fmt::format("node {} passed the refusal of a former leader on to a client at {}, and did "
+                      "not wait for the next leader",
+                      view.node.value, text_of(view.at)));
+    }
+    if (decoded->head().error != machine::ErrorKind::unknown) continue;
+    return unanswered(
+        fmt::format("node {} could not tell a client the outcome of a command at {}, though nodes "
+                    "were only stopped and started one by one",
+                    view.node.value, text_of(view.at)));
+  }
+  return std::nullopt;
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,67 @@
+#include "sim/systems/full/check/node/ends_in_time.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+#include "sim/systems/full/node/full_node.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+/// Null: the node waits for nothing.
+const char* open_work(const node::Node& node, bool reads) {
+  if (node.unanswered() != 0) return "never answer a request";
+  const raft::Raft* raft = node.raft();
+  if (raft == nullptr || raft->role() != raft::Role::leader) return nullptr;
+  if (node.members().is_only_voter(node.options().self)) return nullptr;
+  const bool writes = node.store().durable_ticket() < node.store().ticket();
+  return node.options().check_quorum || reads || writes ? "never step down" : nullptr;
+}
+
+/// Null: all has ended in time.
+const char* wait_alone(const Host& host, node::Now now, bool stops, Judged& judged) {
+  constexpr u64 kStepsMax = 100'000;
+  node::Node copy = full_node(host);
+  const node::Options& options = copy.options();
+  const Duration waits =
+      options.park_timeout + options.request_timeout * 2 + options.election_timeout_max * 4;
+  const Instant limit = now.monotonic + (stops ? longest_stop(options) : waits);
+  node::Effects effects;
+  const auto step = [&](const node::Input& input) {
+    copy.step(now, input, effects);
+    judged.add_work(work_of(effects));
+  };
+  step(stops ? node::Input{node::Stop{}} : node::DeadlinePassed{});
+  for (u64 steps = 0; effects.halt.empty(); ++steps) {
+    const char* open = stops ? "not stop in time" : open_work(copy, host.disk.is_reading());
+    const Instant asked = effects.deadline;
+    if (open == nullptr || asked > limit || steps == kStepsMax) return open;
+    // A leader notices some timeouts only with its next heartbeat.
+    const Instant early = asked - options.heartbeat_interval;
+    const bool is_early = asked > now.monotonic + options.heartbeat_interval;
+    now.monotonic = is_early ? early : std::max(now.monotonic, asked);
+    step(node::DeadlinePassed{});
+    if (is_early && effects.replies.size() + effects.halt.size() != 0) {
+      return "sleep past a timeout";
+    }
+  }
+  return nullptr;
+}
+
+}  // namespace
+
+Finding ends_in_time(const Host& host, VirtualTime at, bool stops, Judged& judged) {
+  if (!host.running || host.paused) return std::nullopt;
+  if (open_work(full_node(host), host.disk.is_reading()) == nullptr) return std::nullopt;
+  judged.note("ends_in_time");
+  const char* flaw = wait_alone(host, host.clock.now(at), stops, judged);
+  if (flaw == nullptr) return std::nullopt;
+  return Violation{
+      .property = "ends_in_time",
+      .kind = ViolationKind::liveness,
+      .sentence = fmt::format("node {} would {}, if its peers and its disk fell silent at {}",
+                              host.id.value, flaw, text_of(Instant{at.value})),
+      .rule = flaw};
+}
+
+}  // namespace snowflk::sim

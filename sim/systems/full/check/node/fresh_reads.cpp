@@ -1,0 +1,66 @@
+#include "sim/systems/full/check/node/fresh_reads.hpp"
+
+#include <fmt/format.h>
+
+#include "core/kv/command.hpp"
+#include "sim/systems/core_raft/drawn_step.hpp"
+#include "sim/world/world.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+constexpr node::ClientId kTrialClient{UINT32_MAX};
+
+void add_frames_to(NodeId to, const World& world, std::vector<node::Input>& inputs) {
+  for (const Pending& pending : world.schedule().in_order()) {
+    if (pending.kind != EventKind::datagram || pending.node != to.value) continue;
+    const Message& message = world.links().network().message(pending.argument);
+    inputs.emplace_back(node::FrameReceived{message.from, message.bytes});
+  }
+  for (const HeldMessage& held : world.links().holds().messages()) {
+    if (held.to != to || held.channel != node::Channel::datagram) continue;
+    inputs.emplace_back(node::FrameReceived{held.from, held.bytes});
+  }
+}
+
+bool serves_trial(const node::Reply& reply) {
+  return reply.client == kTrialClient &&
+         reply.reply.front() != static_cast<std::byte>(machine::ReplyKind::error);
+}
+
+}  // namespace
+
+Finding fresh_reads(const World& world, const StepView& view, LogIndex applied) {
+  if (view.raft == nullptr || view.applied >= applied || !view.halt.empty()) return std::nullopt;
+  if (view.raft->leader().nobody() || world.options().type != &kv::key_value_type()) return {};
+  const bool is_suspect = view.role == raft::Role::leader || view.state->unanswered() != 0;
+  if (!is_drawn_for_copy(view, is_suspect ? 32 : 256)) return std::nullopt;
+  view.note_checked("fresh_reads");
+  std::vector<std::byte> read;
+  const bool is_valid =
+      kv::encode_command(std::vector<std::string_view>{"DBSIZE"}, read).has_value();
+  SNOWFLK_ASSERT(is_valid);
+  std::vector<node::Input> inputs{node::ClientRequest{kTrialClient, {1}, read},
+                                  node::DeadlinePassed{}};
+  add_frames_to(view.node, world, inputs);
+  node::Node copy = *view.state;
+  node::Now now{.monotonic = view.clock, .wall = view.wall};
+  node::Effects effects;
+  for (const node::Input& input : inputs) {
+    copy.step(now, input, effects);
+    if (!effects.halt.empty() || copy.applied_index() >= applied) break;
+    if (std::ranges::any_of(effects.replies, serves_trial)) {
+      return Violation{
+          .property = "fresh_reads",
+          .kind = ViolationKind::safety,
+          .sentence = fmt::format(
+              "node {} would answer a read of {} from entry {}, but entry {} was applied before",
+              view.node.value, text_of(view.at), copy.applied_index().value, applied.value)};
+    }
+    // The messages are so late that the node repeats its question.
+    now.monotonic = view.clock + copy.options().heartbeat_interval * 2;
+  }
+  return std::nullopt;
+}
+
+}  // namespace snowflk::sim

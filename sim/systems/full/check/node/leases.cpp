@@ -1,0 +1,94 @@
+#include "sim/systems/full/check/node/leases.hpp"
+
+#include <algorithm>
+#include <cstdlib>
+
+#include <fmt/format.h>
+
+#include "core/node/membership/member_directories.hpp"
+#include "sim/systems/full/node/full_node.hpp"
+#include "sim/world/world.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+/// Whether the promise of `voter` lasts as long as `leader` counts on it, if both clocks keep their
+/// rates. A lost directory or an older copy has lost its promise too.
+bool keeps_promise(const Host& voter, const raft::Raft& as, const Host& leader, VirtualTime now) {
+  const raft::Raft& raft = *leader.node->raft();
+  if (!raft.configuration().votes(voter.id) || voter.rolled_back) return true;
+  if (full_node(leader).directories().table().id_of(voter.id) !=
+      full_node(voter).directories().own()) {
+    return true;
+  }
+  const VirtualTime end = leader.clock.when(raft.progress(voter.id).promised_until, now);
+  return end == now || as.is_promised(voter.clock.monotonic({end.value - 1}));
+}
+
+i64 larger_drift(const Host& one, const Host& other) {
+  return std::max(std::abs(one.clock.drift_ppm()), std::abs(other.clock.drift_ppm()));
+}
+
+/// What the lease of `holder` needs of `other`, whether or not a client reads now. Both run Raft.
+Finding judge_lease(const Host& holder, const Host& other, VirtualTime now, i64 drift_ppm_max,
+                    Judged& judged) {
+  judged.note("exclusive_lease");
+  const raft::Raft& held = *holder.node->raft();
+  const raft::Raft& raft = *other.node->raft();
+  const auto wrong = [&](const char* property, const std::string& what) {
+    return Violation{
+        .property = property,
+        .kind = ViolationKind::safety,
+        .sentence = fmt::format("node {} {}, while node {} has a lease in term {} (at {})",
+                                other.id.value, what, holder.id.value,
+                                held.hard_state().current_term.value, text_of(Instant{now.value}))};
+  };
+  const Term term = raft.hard_state().current_term;
+  if (raft.role() == raft::Role::leader && term > held.hard_state().current_term) {
+    return wrong("exclusive_lease", fmt::format("leads term {}", term.value));
+  }
+  if (raft.commit_index() > held.commit_index()) {
+    return wrong("exclusive_lease", "knows of more committed entries");
+  }
+  if (larger_drift(holder, other) > drift_ppm_max) {
+    return judged.skip("promised_lease", SkipReason::beyond_bounds);
+  }
+  judged.note("promised_lease");
+  if (keeps_promise(other, raft, holder, now)) return std::nullopt;
+  return wrong("promised_lease", "will be free to vote too early");
+}
+
+}  // namespace
+
+bool breaks_a_lease(const World& world, const Host& voter, const raft::Raft& as) {
+  const NodeId id = world.leader();
+  if (id.nobody() || id == voter.id) return false;
+  const Host& leader = world.host(id);
+  return leader.node->raft()->has_lease(leader.clock.monotonic(world.now())) &&
+         larger_drift(leader, voter) <= world.options().node.lease_drift_ppm &&
+         !keeps_promise(voter, as, leader, world.now());
+}
+
+Finding Leases::observe(const World& world, NodeId stepped, Judged& judged) {
+  const Host& at = world.host(stepped);
+  const raft::Raft* raft = at.node->raft();
+  const bool leads = raft != nullptr && raft->role() == raft::Role::leader;
+  may_lead_ = leads ? may_lead_ | set_of(at.id) : may_lead_ & ~set_of(at.id);
+  if (raft == nullptr) return std::nullopt;
+  const bool holds = leads && raft->has_lease(at.clock.monotonic(world.now()));
+  for (u32 id = 1; id <= world.size(); ++id) {
+    const bool may_hold = (may_lead_ & set_of(NodeId{id})) != 0;
+    if (id == at.id.value || (!holds && !may_hold)) continue;
+    const Host& other = world.host(NodeId{id});
+    if (!other.running || other.node->raft() == nullptr) continue;
+    const i64 bound = world.options().node.lease_drift_ppm;
+    if (may_hold && other.node->raft()->has_lease(other.clock.monotonic(world.now()))) {
+      if (Finding finding = judge_lease(other, at, world.now(), bound, judged)) return finding;
+    }
+    if (!holds) continue;
+    if (Finding finding = judge_lease(at, other, world.now(), bound, judged)) return finding;
+  }
+  return std::nullopt;
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,63 @@
+#include "sim/systems/full/check/node/stamp_pace.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "core/node/node.hpp"
+#include "sim/base/time/clock.hpp"
+
+namespace snowflk::sim {
+
+void StampPace::note_leap(const StepView& view) {
+  const auto before = std::exchange(readings_[view.node.value - 1], Reading{view.at, view.clock});
+  if (!before) return;
+  const Duration passed = view.at - before->at;
+  const Duration drift{(passed.value / 1'000'000 + 1) * kDriftPpmMax};
+  leaps_ = leaps_ + std::max(view.clock - before->clock - passed - drift, Duration{0});
+}
+
+Finding StampPace::observe(const StepView& view) {
+  if (view.node.value <= kNodesMax) note_leap(view);
+  if (!applies_ || view.state == nullptr) return std::nullopt;
+  const node::Options& options = view.state->options();
+  applies_ = options.agrees_on_time && options.version >= wire::ClockReading::kSince;
+  if (!applies_) return view.skip("stamp_pace", SkipReason::older_release);
+  constexpr i64 kRoundingMs = 3;
+  const i64 ms = view.at.value / milliseconds(1).value;
+  const i64 fastest = ms + ms * kDriftPpmMax / 1'000'000;
+  earliest_wall_ = std::min(earliest_wall_, view.wall.value);
+  Seen& seen = nodes_[view.node];
+  seen.lead = std::max(seen.lead, view.wall.value - fastest);
+  if (view.role != raft::Role::leader || view.log == nullptr) return std::nullopt;
+  const auto lead_of = [&](NodeId voter) { return nodes_[voter].lead; };
+  agreed_lead_ = std::max(agreed_lead_, view.state->members().majority_reached(lead_of));
+  // The step may have begun with the members of the leader's last entry before it.
+  if (seen.term == view.term && view.raft->configuration_index() > seen.index) {
+    const raft::Configured* before = view.log->configured_at(seen.index);
+    const auto members =
+        before != nullptr ? before->configuration : raft::Configuration{options.voters};
+    agreed_lead_ = std::max(agreed_lead_, members.majority_reached(lead_of));
+  }
+  const LogIndex last = view.log->last_index();
+  if (seen.term == view.term && seen.index == last) return std::nullopt;
+  view.note_checked("stamp_pace");
+  const i64 stamp = view.state->store().time_at(last).value;
+  const i64 base = stamp - view.clock.value / milliseconds(1).value;
+  i64 behind = seen.term == view.term ? std::max<i64>(seen.base - base, 0) : 0;
+  const i64 ahead = stamp - fastest - agreed_lead_ - leaps_.value / milliseconds(1).value;
+  seen = {.lead = seen.lead, .term = view.term, .index = last, .base = base + behind};
+  if (view.log->entry(last).kind == raft::EntryKind::command) {
+    behind = std::max(behind, earliest_wall_ - stamp);
+  }
+  if (std::max(behind, ahead) <= kRoundingMs) return std::nullopt;
+  return Violation{.property = "stamp_pace",
+                   .kind = ViolationKind::safety,
+                   .sentence = fmt::format(
+                       "node {} has stamped {} {} ms {}", view.node.value,
+                       entry_text(last, view.term), std::max(behind, ahead),
+                       ahead > behind ? "ahead of the clocks of a majority" : "behind the clocks")};
+}
+
+}  // namespace snowflk::sim

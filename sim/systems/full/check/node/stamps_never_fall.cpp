@@ -1,0 +1,30 @@
+#include "sim/systems/full/check/node/stamps_never_fall.hpp"
+
+#include "core/base/describe.hpp"
+#include "core/node/node.hpp"
+
+namespace snowflk::sim {
+
+Finding StampsNeverFall::observe(const StepView& view) {
+  Finding finding;
+  const auto check = [&](const node::Applied& applied) {
+    if (finding || view.state == nullptr || applied.index != checked_.next()) return;
+    view.note_checked("stamps_never_fall");
+    const WallTime stamp = view.state->store().time_at(applied.index);
+    if (stamp < last_) {
+      finding =
+          Violation{.property = "stamps_never_fall",
+                    .kind = ViolationKind::safety,
+                    .sentence = entry_text(applied.index, applied.term) + " has the time stamp " +
+                                std::to_string(stamp.value) + " ms, but the entry before it has " +
+                                std::to_string(last_.value) + " ms"};
+    }
+    checked_ = applied.index;
+    last_ = stamp;
+  };
+  for_each_event(
+      view, Overloaded{[&](const node::Applied& applied) { check(applied); }, [](const auto&) {}});
+  return finding;
+}
+
+}  // namespace snowflk::sim

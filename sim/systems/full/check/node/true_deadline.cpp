@@ -1,0 +1,45 @@
+#include "sim/systems/full/check/node/true_deadline.hpp"
+
+#include <fmt/format.h>
+
+#include "core/base/hash.hpp"
+#include "core/node/node.hpp"
+#include "sim/base/user/user_frame.hpp"
+#include "sim/systems/core_raft/drawn_step.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+/// Empty: the step has done nothing.
+std::string work_in(const node::Effects& effects) {
+  if (!effects.sends.empty()) return fmt::format("sends {}", frame_name(effects.sends[0].frame));
+  if (!effects.replies.empty()) return "answers a client";
+  if (!effects.disk.empty() || !effects.reads.empty()) return "uses its disk";
+  return effects.events.empty() && effects.halt.empty() ? "" : "changes its state";
+}
+
+}  // namespace
+
+Finding true_deadline(const StepView& view) {
+  if (view.state == nullptr || !view.halt.empty() || view.deadline <= view.clock) return {};
+  if (!is_drawn_for_copy(view, 128)) return std::nullopt;
+  view.note_checked("true_deadline");
+  // A merge takes several steps before its first effect.
+  constexpr int kStepsMax = 100;
+  node::Node copy = *view.state;
+  node::Effects effects;
+  for (int step = 0; step < kStepsMax; ++step) {
+    copy.step({.monotonic = view.clock, .wall = view.wall}, node::DeadlinePassed{}, effects);
+    if (const std::string work = work_in(effects); !work.empty()) {
+      return Violation{.property = "true_deadline",
+                       .kind = ViolationKind::liveness,
+                       .sentence = fmt::format("node {} does not ask to be woken at {}, but if it "
+                                               "is, it {}",
+                                               view.node.value, text_of(view.at), work)};
+    }
+    if (effects.deadline > view.clock) break;
+  }
+  return std::nullopt;
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,31 @@
+#include "sim/systems/full/check/node/true_removal.hpp"
+
+#include <fmt/format.h>
+
+#include "core/node/membership/member_directories.hpp"
+#include "sim/systems/full/node/full_node.hpp"
+#include "sim/world/world.hpp"
+
+namespace snowflk::sim {
+
+Finding TrueRemoval::observe(const World& world, NodeId stepped, Judged& judged) {
+  // A number is never used twice. So a member that is still listed later was not removed.
+  const node::MemberDirectories& directories = full_node(world, stepped).directories();
+  if (directories.is_removed()) judged.note("true_removal");
+  if (directories.is_removed() && directories.as_of() <= index_ &&
+      (members_ & set_of(stepped)) != 0) {
+    return Violation{
+        .property = "true_removal",
+        .kind = ViolationKind::safety,
+        .sentence = fmt::format(
+            "node {} takes itself for removed, but the configuration of entry {} lists it (at {})",
+            stepped.value, index_.value, text_of(Instant{world.now().value}))};
+  }
+  if (members_ == 0 || index_ != world.membership().index()) {
+    members_ = ~world.membership().outsiders(world.lives().hosts());
+    index_ = world.membership().index();
+  }
+  return std::nullopt;
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,135 @@
+#include "sim/systems/full/check/state/keydir_matches_map.hpp"
+
+#include "sim/history/linearizability.hpp"
+#include "sim/systems/full/node/full_node.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+class Comparison {
+ public:
+  Comparison(const Host& host, const Model::Map& map, Instant at, std::string_view spared,
+             bool inherits_marks)
+      : host_(host),
+        map_(map),
+        at_(at),
+        spared_(spared),
+        may_mark_(inherits_marks || was_blemished(host)) {}
+
+  Finding run() {
+    const bitcask::Records& records = full_node(host_).replica().records();
+    records.for_each([&](Bytes key, const bitcask::Found& found) {
+      if (!finding_ && counts(as_text(key))) check(as_text(key), found);
+    });
+    if (finding_) return finding_;
+    for (const auto& [key, value] : map_) {
+      const auto found = records.find(as_bytes(key));
+      if (found.where == bitcask::Found::Where::absent && counts(key)) {
+        return wrong(key, "has no value");
+      }
+    }
+    return std::nullopt;
+  }
+
+ private:
+  [[nodiscard]] bool counts(std::string_view key) const {
+    return spared_.empty() || key != spared_;
+  }
+
+  void check(std::string_view key, const bitcask::Found& found) {
+    const auto expected = map_.find(key);
+    if (expected == map_.end()) {
+      finding_ = wrong(key, "has a value");
+    } else if (found.where == bitcask::Found::Where::memory) {
+      if (as_text(found.value) != expected->second) finding_ = wrong(key, "has another value");
+    } else if (found.location == bitcask::kDamageMark) {
+      if (!may_mark_) finding_ = wrong(key, "is marked as damaged");
+    } else {
+      check_file(key, found.location, expected->second);
+    }
+  }
+
+  void check_file(std::string_view key, const bitcask::RecordLocation& location,
+                  std::string_view expected) {
+    const bitcask::Store& store = full_node(host_).store();
+    bitcask::DiskRequests requests;
+    std::vector<bitcask::Event> events;
+    static_cast<void>(store.read_record(location, {requests, events}));
+    SNOWFLK_ASSERT(requests.reads().size() == 1);
+    const bitcask::DiskRead& read = requests.reads().front();
+    bytes_.resize(read.length);
+    bytes_.resize(host_.disk.peek(read.file, read.offset, bytes_));
+    const auto record = store.check_record(location, bytes_);
+    const bool good = record && as_text(record->key) == key;
+    // Rot explains wrong bytes, but no key that a merge has left behind.
+    const DiskCounters& counters = host_.disk.counters();
+    if (!good && counters.rotted + counters.damaged_ranges > 0 && !store.was_merged(location)) {
+      return;
+    }
+    if (!good) {
+      finding_ = wrong(key, "points to byte " + std::to_string(location.offset) + " of " +
+                                bitcask::file_name(read.file) + ", which is not its record");
+    }
+    if (good && as_text(record->value) != expected) finding_ = wrong(key, "has another value");
+  }
+
+  [[nodiscard]] Violation wrong(std::string_view key, std::string_view what) const {
+    const auto expected = map_.find(key);
+    std::string sentence = "node " + text_of(host_.id) + ": key " + quoted(key, 40) + " ";
+    sentence += what;
+    sentence += " after entry " + std::to_string(host_.node->applied_index().value);
+    sentence += ", but according to the log it has ";
+    sentence += expected == map_.end() ? "none" : quoted(expected->second, 40);
+    sentence += " (seen at " + text_of(at_) + ")";
+    return Violation{.property = "keydir_matches_map",
+                     .kind = ViolationKind::safety,
+                     .sentence = std::move(sentence)};
+  }
+
+  const Host& host_;
+  const Model::Map& map_;
+  Instant at_;
+  std::string_view spared_;
+  bool may_mark_;
+  Finding finding_;
+  std::vector<std::byte> bytes_;
+};
+
+}  // namespace
+
+Finding keydir_matches_map(const Host& host, const Model::Map& map, Instant at,
+                           std::string_view spared, bool inherits_marks) {
+  return Comparison{host, map, at, spared, inherits_marks}.run();
+}
+
+Finding deadlines_match_model(const Host& host, const Model& model) {
+  const bitcask::Deadlines& deadlines = full_node(host).replica().records().deadlines();
+  for (const auto& [key, value] : model.map()) {
+    const i64 deadline = deadlines.of(as_bytes(key)).value;
+    if (deadline == model.deadline(key)) continue;
+    return Violation{.property = "keydir_matches_map",
+                     .kind = ViolationKind::safety,
+                     .sentence = "node " + text_of(host.id) + ": key " + quoted(key, 40) +
+                                 " has the deadline " + std::to_string(deadline) +
+                                 ", but according to the log it has " +
+                                 std::to_string(model.deadline(key))};
+  }
+  return std::nullopt;
+}
+
+bool was_blemished(const Host& host) {
+  const DiskCounters& counters = host.disk.counters();
+  return counters.rotted + counters.damaged_ranges + counters.blemished_reads != 0;
+}
+
+bool has_lost_value(const Host& host, std::string_view key) {
+  const bitcask::Found found = full_node(host).replica().records().find(as_bytes(key));
+  if (found.where != bitcask::Found::Where::file) return false;
+  const bitcask::RecordLocation& place = found.location;
+  if (place == bitcask::kDamageMark) return true;
+  std::vector<std::byte> bytes(place.length);
+  bytes.resize(host.disk.peek(bitcask::data_file(place.segment), place.offset, bytes));
+  return !full_node(host).store().check_record(place, bytes);
+}
+
+}  // namespace snowflk::sim

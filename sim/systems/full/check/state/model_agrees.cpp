@@ -1,0 +1,159 @@
+#include "sim/systems/full/check/state/model_agrees.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "core/kv/watch_table.hpp"
+#include "core/node/node.hpp"
+#include "sim/check/clients/log_replay.hpp"
+#include "sim/disk/disk.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+using Sample = ModelAgrees::Sample;
+
+u64 sum_of_key(Bytes key, i64 deadline) { return hash64(key, static_cast<u64>(deadline)); }
+u64 sum_of_value(Bytes key, Bytes value) { return hash64(value, hash64(key, 0)); }
+
+/// Nothing if a value is marked as damaged.
+std::optional<u64> sum_of_values(const node::Node& node, const Disk& disk) {
+  u64 sum = 0;
+  bool is_whole = true;
+  std::vector<std::byte> bytes;
+  node.replica().records().for_each([&](Bytes key, const bitcask::Found& found) {
+    if (found.where == bitcask::Found::Where::memory) {
+      sum += sum_of_value(key, found.value);
+    } else if (const auto& place = found.location; place == bitcask::kDamageMark) {
+      is_whole = false;
+    } else {
+      bytes.resize(place.length);
+      bytes.resize(disk.peek(bitcask::data_file(place.segment), place.offset, bytes));
+      if (const auto record = node.store().check_record(place, bytes)) {
+        sum += sum_of_value(record->key, record->value);
+      }
+    }
+  });
+  return is_whole ? std::optional{sum} : std::nullopt;
+}
+
+Sample sample_of(const node::Node& node, const Disk& disk, Instant at, bool is_deep) {
+  const machine::Replica& replica = node.replica();
+  Sample sample{.node = node.options().self,
+                .at = at,
+                .index = replica.applied().value,
+                .sessions = {replica.sessions().size(), replica.sessions().bytes()}};
+  replica.records().for_each([&](Bytes key, const auto&) {
+    sample.keys += sum_of_key(key, replica.records().deadlines().of(key).value);
+  });
+  if (is_deep && !disk.was_harmed()) sample.values = sum_of_values(node, disk);
+  if (is_deep) replica.machine().save(sample.watches);
+  return sample;
+}
+
+/// The same sums for the model, which only looks at the keys that an entry has changed.
+class ModelSums {
+ public:
+  void update(const Model& model) {
+    for (const std::string& key : model.changed()) {
+      auto& [of_key, of_value] = parts_[key];
+      const auto value = model.find(key);
+      keys_ -= std::exchange(of_key, value ? sum_of_key(as_bytes(key), model.deadline(key)) : 0);
+      values_ -= std::exchange(of_value, value ? sum_of_value(as_bytes(key), as_bytes(*value)) : 0);
+      keys_ += of_key;
+      values_ += of_value;
+    }
+  }
+  [[nodiscard]] u64 keys() const { return keys_; }
+  [[nodiscard]] u64 values() const { return values_; }
+
+ private:
+  std::map<std::string, std::pair<u64, u64>> parts_;
+  u64 keys_ = 0;
+  u64 values_ = 0;
+};
+
+/// Asks for some keys whether they have changed in the last 1, 2, 4 ... entries.
+bool watches_agree(const Sample& sample, const Model& model) {
+  constexpr u64 kKeysAsked = 16;
+  if (sample.watches.empty()) return true;
+  kv::WatchTable table;
+  if (!table.load(sample.watches)) return false;
+  u64 place = sample.index;
+  for (const auto& [key, value] : model.map()) {
+    if (place++ % (1 + model.size() / kKeysAsked) != 0) continue;
+    for (u64 back = 1; back < sample.index; back *= 2) {
+      const LogIndex since{sample.index - back};
+      const bool changed = table.since(since, as_bytes(key)) != kv::WatchTable::Changed::no;
+      if (changed != model.has_changed(key, since.value)) return false;
+    }
+  }
+  return true;
+}
+
+/// Null: the model agrees.
+const char* differing_part(const Sample& sample, const ModelSums& sums, const Model& model,
+                           const PlainRun& run) {
+  if (sample.keys != sums.keys()) return "keys or deadlines";
+  if (sample.values && sample.values != sums.values()) return "values";
+  if (sample.sessions != run.sessions_after(sample.index)) return "sessions";
+  return watches_agree(sample, model) ? nullptr : "watches";
+}
+
+}  // namespace
+
+void ModelAgrees::observe(const StepView& view, const Disk& disk) {
+  if (view.state->options().type != &kv::key_value_type()) return;
+  bool applies = false;
+  bool restores = false;
+  for_each_event(view,
+                 Overloaded{[&](const node::Applied&) { applies = true; },
+                            [&](const node::Restored&) { restores = true; },
+                            [&](const node::ValueLacked&) { ended_by_ = SkipReason::lost_value; },
+                            [](const auto&) {}});
+  if (view.any_diverged) ended_by_ = SkipReason::tampered;
+  if (ended_by_ || view.raft == nullptr || !view.halt.empty() || (!applies && !restores)) return;
+  constexpr u64 kKeysPerSample = 8;
+  constexpr u64 kSamplesPerDeepOne = 32;
+  const u64 one_in = 1 + view.state->replica().records().keydir().size() / kKeysPerSample;
+  const u64 drawn = mix64(view.applied.value << 8 | view.node.value);
+  if (!restores && drawn % one_in != 0) return;
+  samples_.push_back(
+      sample_of(*view.state, disk, view.at, restores || drawn / one_in % kSamplesPerDeepOne == 0));
+}
+
+void ModelAgrees::observe_trial(const node::Node& node, const Disk& disk, Instant at) {
+  if (ended_by_ || node.options().type != &kv::key_value_type()) return;
+  samples_.emplace_back(sample_of(node, disk, at, true)).of_trial = true;
+}
+
+Finding ModelAgrees::judge(const PlainRun& run, u64 starting_entries, Judged& judged) {
+  std::vector<Sample> samples = std::exchange(samples_, {});
+  if (ended_by_) judged.skip("model_agrees", *ended_by_);
+  if (samples.empty()) return std::nullopt;
+  std::ranges::sort(samples, {}, [](const Sample& one) {
+    return std::tuple{one.index, one.at, one.node, one.of_trial};
+  });
+  LogReplay replay{run.history(), starting_entries};
+  ModelSums sums;
+  for (const Sample& sample : samples) {
+    for (; replay.size() < sample.index; sums.update(replay.model())) {
+      // The judge of the history reports an entry that no client has sent.
+      if (!replay.advance_to(run.log(), replay.size() + 1)) return std::nullopt;
+    }
+    judged.note("model_agrees");
+    const char* part = differing_part(sample, sums, replay.model(), run);
+    if (part == nullptr) continue;
+    return Violation{.property = "model_agrees",
+                     .kind = ViolationKind::safety,
+                     .sentence = fmt::format(
+                         "after entry {}, node {} has other {} than the log gives ({} {})",
+                         sample.index, sample.node.value, part,
+                         sample.of_trial ? "if its power fails at" : "seen at", text_of(sample.at)),
+                     .rule = part};
+  }
+  return std::nullopt;
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,65 @@
+#include "sim/systems/full/check/state/state_digest.hpp"
+
+#include <utility>
+
+#include "core/base/describe.hpp"
+#include "core/node/node.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+std::string term_text(const StepView& view, LogIndex index) {
+  if (view.log == nullptr || index > view.log->last_index()) return {};
+  return " of term " + std::to_string(view.log->term_at(index).value);
+}
+
+}  // namespace
+
+Finding StateDigest::observe(const StepView& view) {
+  Finding finding;
+  const auto keep_first = [&](Finding found) {
+    if (!finding) finding = std::move(found);
+  };
+  for_each_event(
+      view, Overloaded{
+                [&](const node::Applied& applied) {
+                  keep_first(compare(view, applied.index, applied.digest));
+                },
+                [&](const node::Restored& restored) {
+                  keep_first(compare(view, restored.index, restored.digest));
+                },
+                [&](const node::ValueLacked&) {
+                  if (view.state != nullptr && view.state->members().is_only_voter(view.node)) {
+                    lacked_value_ = true;
+                  }
+                },
+                [](const auto&) {},
+            });
+  return finding;
+}
+
+Finding StateDigest::compare(const StepView& view, LogIndex index, u64 digest) {
+  if (lacked_value_) return view.skip("state_digest", SkipReason::lost_value);
+  if (states_.size() <= index.value) states_.resize(index.value + 1);
+  State& known = states_[index.value];
+  if (!known.node.nobody()) view.note_checked("state_digest");
+  if (known.node.nobody()) known = State{.digest = digest, .node = view.node};
+  // Equal digests prove nothing unless they depend on the entries.
+  if (view.state != nullptr && index.value > 1 && !states_[index.value - 1].node.nobody() &&
+      states_[index.value - 1].digest == digest) {
+    return Violation{.property = "state_digest",
+                     .kind = ViolationKind::safety,
+                     .sentence = "entry " + std::to_string(index.value) +
+                                 " has not changed the digest of node " + text_of(view.node)};
+  }
+  if (known.digest == digest) return std::nullopt;
+  const std::string who =
+      known.node == view.node ? "two starts of node " : "nodes " + text_of(known.node) + " and ";
+  return Violation{.property = "state_digest",
+                   .kind = ViolationKind::safety,
+                   .sentence = who + text_of(view.node) + " have different states after entry " +
+                               std::to_string(index.value) + term_text(view, index) + " (seen at " +
+                               text_of(view.at) + ")"};
+}
+
+}  // namespace snowflk::sim

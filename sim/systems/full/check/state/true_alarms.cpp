@@ -1,0 +1,86 @@
+#include "sim/systems/full/check/state/true_alarms.hpp"
+
+#include "core/base/describe.hpp"
+#include "sim/base/frames_seen.hpp"
+#include "sim/systems/full/node/full_node.hpp"
+#include "sim/world/nodes/host.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+bool votes_alone_with_learners(const StepView& view) {
+  if (view.raft == nullptr) return false;
+  const raft::Configuration& members = view.raft->configuration();
+  return members.is_only_voter(view.node) && members.ids().size() > 1;
+}
+
+/// A leader may not know yet that a directory is lost, so an operator can still admit that one. The
+/// node is then told that its present directory has been replaced.
+bool may_be_replaced(const StepView& view) {
+  const auto kind = peek_kind(view.heard);
+  return view.lost_directory &&
+         (kind == wire::kKindOf<wire::Directories> || kind == wire::kKindOf<wire::Introduction>);
+}
+
+/// A node that runs checks the copies of its hints, also in the step in which it leaves Raft.
+bool has_not_run(const StepView& view) {
+  return view.log == nullptr && view.halt.empty() &&
+         (view.state == nullptr || !view.state->is_installing());
+}
+
+}  // namespace
+
+Finding TrueAlarms::observe(const StepView& view) {
+  std::string claim;
+  // A repair would hide that the node has damaged its own files.
+  const bool may_find_damage = view.disk_harmed || view.any_diverged;
+  if (!may_find_damage) view.note_checked("true_alarms");
+  for_each_event(view, Overloaded{[&](const node::StatesCompared& event) {
+                                    if (view.any_diverged || learner_has_more_) return;
+                                    claim = "that states differ after entry " +
+                                            std::to_string(event.index.value);
+                                  },
+                                  [&](const node::OlderCopy&) {
+                                    if (view.rolled_back || may_be_replaced(view)) return;
+                                    claim = "that its directory is an older copy";
+                                  },
+                                  [&](const bitcask::RotFound& event) {
+                                    learner_has_more_ |= votes_alone_with_learners(view);
+                                    if (may_find_damage) return;
+                                    claim = "damage in file " + std::to_string(event.segment);
+                                  },
+                                  [&](const node::SnapshotDamaged&) {
+                                    if (!may_find_damage) claim = "that its snapshot is damaged";
+                                  },
+                                  [](const auto&) {}});
+  for (const bitcask::DiskRead& read : view.reads) {
+    const bool falls_back = read.file.kind == bitcask::FileKind::hint_copy && has_not_run(view);
+    if (falls_back && !may_find_damage) claim = "that it needs the copy of a hint";
+  }
+  if (claim.empty()) return std::nullopt;
+  return Violation{.property = "true_alarms",
+                   .kind = ViolationKind::liveness,
+                   .sentence = "node " + text_of(view.node) + " reported at " + text_of(view.at) +
+                               " " + claim + ", but no fault can have caused that"};
+}
+
+Finding true_halt(const Host& host, const StepRecord& record) {
+  const std::vector<node::Halt>& halt = record.effects->halt;
+  if (halt.empty() || halt.front().kind != node::HaltKind::disk_failed) return std::nullopt;
+  const Disk& disk = host.disk;
+  if (!disk.damages().empty() || disk.counters().blemished_reads != 0) return std::nullopt;
+  // A start first tries all copies of the metadata.
+  if (full_node(host).store().disk_failed() && disk.was_harmed()) return std::nullopt;
+  const auto* done = std::get_if<DiskOpFinished>(&record.what);
+  const auto* read = std::get_if<ReadFinished>(&record.what);
+  if (done != nullptr && done->refused) return std::nullopt;
+  if (read != nullptr && disk.has(read->file) && record.brought < read->length) return std::nullopt;
+  return Violation{.property = "true_alarms",
+                   .kind = ViolationKind::liveness,
+                   .sentence = "node " + text_of(host.id) + " halted at " +
+                               text_of(Instant{record.at.value}) +
+                               ", though its disk did what it was asked: " + halt.front().reason,
+                   .rule = "halt"};
+}
+
+}  // namespace snowflk::sim

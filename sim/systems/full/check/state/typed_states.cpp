@@ -1,0 +1,109 @@
+#include "sim/systems/full/check/state/typed_states.hpp"
+
+#include <fmt/format.h>
+
+#include "core/kv/service.hpp"
+#include "core/node/node.hpp"
+#include "core/typed/typed_service.hpp"
+#include "sim/check/clients/typed_replay.hpp"
+#include "sim/systems/full/check/state/keydir_matches_map.hpp"
+#include "sim/systems/full/node/full_node.hpp"
+#include "sim/world/world.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+/// ": field total is 5 on node 1, and 6 on node 2", of the first field that differs. `at_there` and
+/// `at_here` say where the two states are.
+std::string difference(const AnyMachine& there, const std::string& at_there, const AnyMachine& here,
+                       const std::string& at_here) {
+  constexpr std::size_t kShown = 60;
+  std::vector<std::string> a;
+  std::vector<std::string> b;
+  there.show(a);
+  here.show(b);
+  for (std::size_t at = 0; at + 1 < a.size(); at += 2) {
+    if (a[at + 1] == b[at + 1]) continue;
+    return fmt::format(": field {} is {} {}, and {} {}", a[at], a[at + 1].substr(0, kShown),
+                       at_there, b[at + 1].substr(0, kShown), at_here);
+  }
+  return ": the fields look equal, but their elements are stored in another order";
+}
+
+/// "entry 17, add 5"
+std::string entry_text(const node::Node& node, LogIndex index) {
+  std::string text = "entry " + std::to_string(index.value);
+  const AnyType& type = *kv::service_of(node.options().type).type();
+  const auto payload = node.store().payload(index);
+  const auto call = payload ? typed::read_call(type, *payload) : std::nullopt;
+  if (!call) return text;
+  return text + ", " + typed::phrase(type, *call);
+}
+
+Violation violation(std::string sentence) {
+  return Violation{
+      .property = "equal_states", .kind = ViolationKind::safety, .sentence = std::move(sentence)};
+}
+
+}  // namespace
+
+Finding TypedStates::observe(const StepView& view) {
+  // A starting node goes through the indexes of earlier snapshots, but loads only the last state.
+  if (view.state == nullptr || view.state->phase() != node::Phase::running) return std::nullopt;
+  const AnyMachine* const machine = view.state->replica().machine().typed();
+  const u64 index = view.applied.value;
+  if (machine == nullptr || index == 0) return std::nullopt;
+  seen_.resize(kSeenMax);
+  Seen& seen = seen_[index % kSeenMax];
+  if (seen.index > index) return std::nullopt;
+  std::string saved;
+  machine->save(saved);
+  if (seen.index < index) {
+    seen = {.index = index, .node = view.node, .saved = std::move(saved)};
+    return std::nullopt;
+  }
+  if (seen.saved == saved) return std::nullopt;
+  const auto there = machine->clone();
+  const bool loaded = there->load(seen.saved);
+  // A node applies an entry again when it has restarted.
+  const bool again = seen.node == view.node;
+  const std::string first = "on node " + text_of(seen.node) + (again ? " before its restart" : "");
+  const std::string second = again ? "after the restart" : "on node " + text_of(view.node);
+  const std::string whose =
+      again ? fmt::format("the states of node {} before and after a restart", view.node.value)
+            : fmt::format("replicas {} and {}", seen.node.value, view.node.value);
+  return violation(whose + " differ after " + entry_text(*view.state, view.applied) +
+                   (loaded ? difference(*there, first, *machine, second) : std::string{}));
+}
+
+Finding compare_typed_states(const World& world, const PlainRun& plain) {
+  const CommittedLog& log = plain.log();
+  TypedReplay replay{plain.history(), kv::service_of(world.options().type),
+                     TypedReplay::States::kept};
+  for (u32 id = 1; id <= world.size(); ++id) {
+    const node::Node& node = full_node(world, NodeId{id});
+    if (!world.is_up(NodeId{id}) || node.raft() == nullptr) continue;
+    const u64 applied = node.applied_index().value;
+    if (!replay.advance_to(log, applied)) return std::nullopt;  // the witness reports it
+    const AnyMachine& there = replay.state_after(applied);
+    if (const auto* const records = there.records()) {
+      const Model::Map map{records->begin(), records->end()};
+      const Instant now{world.now().value};
+      if (Finding finding = keydir_matches_map(world.host(NodeId{id}), map, now)) return finding;
+      continue;
+    }
+    const AnyMachine& here = *node.replica().machine().typed();
+    std::string expected;
+    std::string saved;
+    there.save(expected);
+    here.save(saved);
+    if (expected == saved) continue;
+    return violation("replica " + std::to_string(id) + " differs from a replay of its log after " +
+                     entry_text(node, node.applied_index()) +
+                     difference(there, "in the replay", here, "on the replica") +
+                     ". Does apply() depend on an address, a clock or a random number?");
+  }
+  return std::nullopt;
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,88 @@
+#include "sim/systems/full/check/storage/file_damage.hpp"
+
+#include <algorithm>
+#include <vector>
+
+#include <fmt/format.h>
+
+namespace snowflk::sim {
+namespace {
+
+using bitcask::FileId;
+using bitcask::FileKind;
+
+std::vector<bitcask::FoundFile> files_of_kind(const Disk& disk, FileKind kind) {
+  std::vector<bitcask::FoundFile> files;
+  disk.list(files);
+  std::erase_if(files, [&](const auto& one) { return one.file.kind != kind; });
+  return files;
+}
+
+std::vector<std::byte> whole_file(const Disk& disk, FileId file) {
+  std::vector<std::byte> bytes;
+  for (const auto& [other, size] : files_of_kind(disk, file.kind)) {
+    if (other == file) bytes.resize(size);
+  }
+  disk.peek(file, 0, bytes);
+  return bytes;
+}
+
+/// Most of a file is padding, so the place is near a byte that differs from the one before it.
+u64 draw_used_place(Bytes bytes, Prng& prng) {
+  const Bytes rest = bytes.subspan(prng.below(bytes.size()) >> prng.below(4));
+  const auto found = std::ranges::adjacent_find(rest, std::ranges::not_equal_to{});
+  const u64 edge = found == rest.end() ? 0 : static_cast<u64>(&*found - bytes.data());
+  return std::min<u64>(edge + prng.below(128), bytes.size() - 1);
+}
+
+}  // namespace
+
+FileId draw_file(const Disk& disk, Prng& prng) {
+  for (;;) {
+    const auto kind = static_cast<FileKind>(prng.below(static_cast<u64>(FileKind::hint_copy) + 1));
+    const auto files = files_of_kind(disk, kind);
+    if (!files.empty()) return files[prng.below(files.size())].file;
+  }
+}
+
+std::optional<FileId> twin_of(const Disk& disk, FileId file) {
+  FileId twin = file;
+  if (file.kind == FileKind::meta || file.kind == FileKind::ids) twin.number = 1 - file.number;
+  if (file.kind == FileKind::hint) twin.kind = FileKind::hint_copy;
+  if (file.kind == FileKind::hint_copy) twin.kind = FileKind::hint;
+  if (twin == file || whole_file(disk, twin) != whole_file(disk, file)) return std::nullopt;
+  return twin;
+}
+
+std::string damage_file(FileId file, Prng& prng, Disk& disk) {
+  const std::string name = bitcask::file_name(file);
+  std::vector<std::byte> bytes = whole_file(disk, file);
+  const u64 die = prng.below(6);
+  if (die == 0 || bytes.empty()) {
+    disk.lose_file(file);
+    return name + " is lost";
+  }
+  const u64 place = draw_used_place(bytes, prng);
+  const auto others = files_of_kind(disk, file.kind);
+  const FileId other = others[prng.below(others.size())].file;
+  std::string how;
+  if (die == 1) {
+    bytes.resize(prng.chance({1, 2}) ? place : place / kPageBytes * kPageBytes);
+    how = fmt::format("is cut to {} bytes", bytes.size());
+  } else if (die == 2 && other != file) {
+    bytes = whole_file(disk, other);
+    how = "gets the bytes of " + bitcask::file_name(other);
+  } else if (die == 3 && file.kind != FileKind::segment) {
+    // A blank end of a log looks as if it had never been written (docs/build-on/FORMAT.md).
+    std::ranges::fill(MutableBytes{bytes}.subspan(place), std::byte{0});
+    how = fmt::format("is blank from byte {} on", place);
+  } else {
+    bytes[place] ^= std::byte{1} << prng.below(8);
+    how = fmt::format("has a wrong bit in byte {}", place);
+  }
+  disk.lose_file(file);
+  disk.put(file, bytes);
+  return name + ' ' + how;
+}
+
+}  // namespace snowflk::sim

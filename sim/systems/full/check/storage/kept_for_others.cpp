@@ -1,0 +1,170 @@
+#include "sim/systems/full/check/storage/kept_for_others.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "core/node/node.hpp"
+#include "core/node/snapshot/snapshot_sender.hpp"
+#include "sim/base/frames_seen.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+/// As docs/run/STORAGE.md promises.
+constexpr std::size_t kSealedForOthers = 8;
+/// One segment alone causes no snapshot, and the step itself may have sealed another.
+constexpr std::size_t kSealedBeforeSnapshot = 2;
+
+Violation keeps_too_much(const StepView& view, std::string_view what) {
+  return {.property = "kept_for_others",
+          .kind = ViolationKind::liveness,
+          .sentence = fmt::format("node {} keeps {} (seen at {})", view.node.value, what,
+                                  text_of(view.at))};
+}
+
+bool is_listed_in(const bitcask::Manifest& manifest, bitcask::FileId file) {
+  if (file.kind == bitcask::FileKind::segment) {
+    return std::ranges::none_of(manifest.segments, [&](const bitcask::ManifestSegment& row) {
+      return row.segment == file.number && row.doomed;
+    });
+  }
+  const auto& listed = file.kind == bitcask::FileKind::merged ? manifest.merged : manifest.hints;
+  return std::ranges::count(listed, file.number, &bitcask::ManifestFile::number) != 0;
+}
+
+}  // namespace
+
+Finding KeptForOthers::observe(const StepView& view) {
+  if (view.state == nullptr || !view.state->options().compacts) return std::nullopt;
+  const node::Node& node = *view.state;
+  members_.resize(std::max<std::size_t>(members_.size(), view.node.value));
+  Member& member = members_[view.node.value - 1];
+  bool drops = false;
+  bool writes = false;
+  for_each_event(
+      view, Overloaded{[&](const node::Started&) {
+                         member.sent = {};
+                         member.has_dropped = false;
+                       },
+                       [&](const node::DataDropped&) { drops = true; },
+                       [&](const bitcask::BatchWritten&) { writes = true; }, [](const auto&) {}});
+  if (drops) {
+    member.has_dropped = true;
+    view.note_checked("drop_leaves_majority");
+    return judge_drop(view);
+  }
+  member.durable = std::max(member.durable, node.durable_index());
+  if (node.raft() == nullptr) return std::nullopt;
+  if (view.role == raft::Role::leader && (newest_.configuration.ids().empty() ||
+                                          newest_.index != node.raft()->configuration_index())) {
+    newest_ = {.index = node.raft()->configuration_index(), .configuration = node.members()};
+  }
+  member.committed = std::max(member.committed, view.commit);
+
+  const bitcask::Store& store = node.store();
+  const LogIndex sends = node.snapshot_sender().index();
+  if (sends != member.sends && sends != LogIndex{}) {
+    u64 older = 0;
+    u64 log = 0;
+    for (const auto& row : store.counted().segments) {
+      if (!row.doomed) (row.compacted ? older : log) += row.bytes;
+    }
+    for (const auto& file : store.counted().merged) older += file.bytes;
+    for (const auto& hint : store.counted().hints) older += hint.bytes;
+    member.sent = {.segments = std::max(member.sent.segments, older / store.segment_bytes()),
+                   .bytes = std::max(member.sent.bytes, older + log)};
+  }
+  member.sends = sends;
+  // While a snapshot or a merge is under way, the node is about to give back what it can.
+  if (!node.can_compact() || node.is_compacting() || !store.can_edit()) return std::nullopt;
+  // A batch is written at the end of a step, and may begin a segment at which the log can be cut.
+  // The node sees that in its next step, at the latest when the batch is durable.
+  if (Finding finding = writes ? std::nullopt : judge_log(view, member)) return finding;
+  return judge_files(view, member);
+}
+
+Finding KeptForOthers::judge_log(const StepView& view, const Member& member) {
+  const node::Node& node = *view.state;
+  if (node.options().compacts_on_request) return std::nullopt;
+  // Until the node knows a leader, log_kept_for_repairs forbids some cuts, and there may be no
+  // other.
+  if (node.options().repairs && node.raft()->leader().nobody()) return std::nullopt;
+  view.note_checked("kept_for_others");
+  const std::size_t applied = node.store().leaving_segments(view.applied, 0);
+  const u64 for_install = node.is_short_of_room() ? 0 : member.sent.segments;
+  const u64 bound = kSealedForOthers + for_install + kSealedBeforeSnapshot;
+  // Each start seals a segment, and no snapshot is possible before the first entry.
+  if (applied <= bound || view.applied == LogIndex{}) return std::nullopt;
+  return keeps_too_much(
+      view,
+      fmt::format("{} segments of applied entries in its log, and may keep {}", applied, bound));
+}
+
+Finding KeptForOthers::judge_files(const StepView& view, Member& member) {
+  const node::Node& node = *view.state;
+  const bitcask::Manifest& manifest = node.store().counted();
+  if (member.sends == LogIndex{} || !node.disk_is_settled() ||
+      node.files().size() == member.files) {
+    return std::nullopt;
+  }
+  member.files = node.files().size();
+  u64 useless = 0;
+  for (const auto& [file, size] : node.files()) {
+    // A later merged file may wait for the next snapshot.
+    const bool is_older = file.number < manifest.hints.back().number;
+    const bool has_data =
+        bitcask::is_numbered(file.kind) && file.kind != bitcask::FileKind::hint_copy;
+    if (has_data && is_older && !is_listed_in(manifest, file)) useless += size;
+  }
+  if (useless <= member.sent.bytes) return std::nullopt;
+  return keeps_too_much(view, fmt::format("{} obsolete bytes, for a snapshot of {} bytes", useless,
+                                          member.sent.bytes));
+}
+
+/// With such a message a leader allows a follower to drop its data.
+Finding KeptForOthers::judge_permissions(const StepView& view) const {
+  if (view.role != raft::Role::leader) return std::nullopt;
+  for (const node::Send& send : view.sends) {
+    if (peek_kind(send.frame) != wire::kKindOf<wire::Behind>) continue;
+    const auto told = fields_in<wire::Behind>(send.frame);
+    if (!told || told->held_index == LogIndex{}) continue;
+    view.note_checked("drop_leaves_majority");
+    const auto holds = [&](NodeId id) {
+      if (id == send.to || id.value > members_.size()) return false;
+      const Duration silence = view.clock - view.raft->progress(id).last_contact;
+      const bool answers = id == view.node || silence < view.state->options().election_timeout_min;
+      return answers && members_[id.value - 1].durable >= told->held_index;
+    };
+    if (view.state->members().holds_for_majority(holds)) continue;
+    return Violation{.property = "drop_leaves_majority",
+                     .kind = ViolationKind::safety,
+                     .sentence = fmt::format("node {} lets node {} drop its data at {}, but no "
+                                             "majority of others answers and has entry {}",
+                                             view.node.value, send.to.value, text_of(view.at),
+                                             told->held_index.value)};
+  }
+  return std::nullopt;
+}
+
+Finding KeptForOthers::judge_drop(const StepView& view) const {
+  const LogIndex committed = members_[view.node.value - 1].committed;
+  const auto holds = [&](const Member& other) {
+    return !other.has_dropped && other.durable >= committed;
+  };
+  const auto holders = std::ranges::count_if(members_, holds);
+  // The node is behind, so the leader has counted by a configuration that it may not know.
+  if (newest_.configuration.ids().empty() ||
+      newest_.configuration.holds_for_majority([&](NodeId id) {
+        return id.value <= members_.size() && holds(members_[id.value - 1]);
+      })) {
+    return std::nullopt;
+  }
+  return Violation{.property = "drop_leaves_majority",
+                   .kind = ViolationKind::safety,
+                   .sentence = fmt::format(
+                       "node {} drops its data, and only {} others have entry {} (seen at {})",
+                       view.node.value, holders, committed.value, text_of(view.at))};
+}
+
+}  // namespace snowflk::sim

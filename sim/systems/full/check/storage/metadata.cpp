@@ -1,0 +1,102 @@
+#include "sim/systems/full/check/storage/metadata.hpp"
+
+#include <array>
+#include <vector>
+
+#include "core/node/membership/member_directories.hpp"
+#include "sim/check/raft/promises_kept.hpp"
+#include "sim/systems/full/node/full_node.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+bool is_intact(const Disk& disk) { return disk.counters().lies == 0 && disk.damages().empty(); }
+
+auto meta_in(const Disk& disk, bitcask::FileId file, u64 slot, u16 format) {
+  std::array<std::byte, bitcask::kUnitBytes> bytes{};
+  disk.peek(file, slot * bitcask::kMetaSlotBytes, bytes);
+  return bitcask::decode_meta(bytes, slot, format);
+}
+
+bool has_durable_vote(const Disk& disk, Term term, NodeId candidate) {
+  for (u64 place = 0; place < 2 * bitcask::kMetaFiles; ++place) {
+    const bitcask::FileId file{bitcask::FileKind::meta, place / 2};
+    const auto meta = meta_in(disk, file, place % 2, UINT16_MAX);
+    if (!meta || disk.is_unsynced(file, place % 2 * bitcask::kMetaSlotBytes)) continue;
+    if (meta->term > term || (meta->term == term && meta->vote == candidate)) return true;
+  }
+  return false;
+}
+
+}  // namespace
+
+Finding vote_is_durable(const Host& host, const StepView& view) {
+  for (const node::Send& send : view.sends) {
+    const auto vote = vote_in(send, view.node);
+    if (!vote || has_durable_vote(host.disk, vote->first, vote->second)) continue;
+    if (!is_intact(host.disk)) return std::nullopt;
+    return Violation{.property = "vote_once",
+                     .kind = ViolationKind::safety,
+                     .sentence = "node " + text_of(host.id) + " sent its vote of term " +
+                                 std::to_string(vote->first.value) + " at " + text_of(view.at) +
+                                 ", before it was durable"};
+  }
+  return std::nullopt;
+}
+
+Finding metadata_in_turn(const Host& host, const bitcask::DiskOp& op, Judged& judged) {
+  const auto* write = std::get_if<bitcask::Write>(&op.action);
+  if (write == nullptr || write->file.kind != bitcask::FileKind::meta) return std::nullopt;
+  const Disk& disk = host.disk;
+  const u64 slot = write->offset / bitcask::kMetaSlotBytes;
+  const u64 other = 1 - slot;
+  if (!is_intact(disk)) return judged.skip("metadata_in_turn", SkipReason::damaged_disk);
+  judged.note("metadata_in_turn");
+  if (!disk.is_unsynced(write->file, other * bitcask::kMetaSlotBytes)) return std::nullopt;
+  const auto next = bitcask::decode_meta(write->bytes, slot, UINT16_MAX);
+  const auto before = meta_in(disk, write->file, other, UINT16_MAX);
+  if (!next || !before || before->generation + 1 != next->generation) return std::nullopt;
+  return Violation{.property = "metadata_in_turn",
+                   .kind = ViolationKind::safety,
+                   .sentence = "node " + text_of(host.id) + " wrote generation " +
+                               std::to_string(next->generation) + " to " +
+                               bitcask::file_name(write->file) +
+                               " before the previous one was durable"};
+}
+
+Finding id_stored_twice(const Host& host, const bitcask::DiskOp& op, Judged& judged) {
+  const auto* write = std::get_if<bitcask::Write>(&op.action);
+  if (write == nullptr || write->file.kind != bitcask::FileKind::meta) return std::nullopt;
+  const Disk& disk = host.disk;
+  const bitcask::FileId first{bitcask::FileKind::ids, 0};
+  const bitcask::FileId second{bitcask::FileKind::ids, 1};
+  if (host.node->raft() == nullptr || !node::knows_ids(host.node->options())) return std::nullopt;
+  if (!is_intact(disk)) return judged.skip("id_stored_twice", SkipReason::damaged_disk);
+  if (host.node->options().first_version < kOldestMinor) judged.note("id_stored_twice");
+  if (disk.has(first) == disk.has(second)) return std::nullopt;
+  std::vector<std::byte> bytes(bitcask::kIdsFileBytes);
+  bytes.resize(disk.peek(disk.has(first) ? first : second, 0, bytes));
+  const auto ids = bitcask::decode_ids(bytes);
+  if (!ids || !ids->early) return std::nullopt;
+  // The world keeps the ids with which it began, without a file (read_ids()).
+  if (full_node(host).directories().own() == bitcask::directory_id(host.id.value)) {
+    return std::nullopt;
+  }
+  return Violation{
+      .property = "id_stored_twice",
+      .kind = ViolationKind::liveness,
+      .sentence = "node " + text_of(host.id) + " takes part with its id in one file only"};
+}
+
+bool is_too_new_for(const Host& host, u16 version) {
+  for (u64 file = 0; file < bitcask::kMetaFiles; ++file) {
+    for (u64 slot = 0; slot < 2; ++slot) {
+      const auto meta =
+          meta_in(host.disk, {bitcask::FileKind::meta, file}, slot, node::meta_format_of(version));
+      if (!meta && meta.error() == bitcask::HeaderFault::newer) return true;
+    }
+  }
+  return false;
+}
+
+}  // namespace snowflk::sim

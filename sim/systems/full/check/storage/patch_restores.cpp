@@ -1,0 +1,39 @@
+#include "sim/systems/full/check/storage/patch_restores.hpp"
+
+#include <algorithm>
+#include "sim/systems/full/node/full_node.hpp"
+
+namespace snowflk::sim {
+
+Finding patch_restores(const Host& host, const bitcask::DiskOp& op, Judged& judged) {
+  if (full_node(host).store().survey() == nullptr || op.lane != bitcask::Lane::log) {
+    return std::nullopt;
+  }
+  const auto* write = std::get_if<bitcask::Write>(&op.action);
+  if (write == nullptr || write->file.kind == bitcask::FileKind::meta) return std::nullopt;
+  judged.note("patch_restores");
+  std::vector<std::byte> held(write->bytes.size());
+  host.disk.peek(write->file, write->offset, held);
+  const std::vector<DiskDamage> damages = host.disk.damages();
+  for (u64 at = 0; at < held.size(); ++at) {
+    if (held[at] == write->bytes[at] || held[at] == std::byte{0}) {
+      continue;  // A torn write leaves zeros.
+    }
+    const u64 offset = write->offset + at;
+    const auto covers = [&](const DiskDamage& damage) {
+      const bool changed = damage.kind == DamageKind::turned_bit ||
+                           damage.kind == DamageKind::garbage || damage.kind == DamageKind::range;
+      return changed && damage.file == write->file && damage.offset <= offset &&
+             offset < damage.offset + damage.bytes;
+    };
+    if (std::ranges::any_of(damages, covers)) continue;
+    return Violation{.property = "patch_restores",
+                     .kind = ViolationKind::safety,
+                     .sentence = "a repair of node " + text_of(host.id) + " changed byte " +
+                                 std::to_string(offset) + " of " + bitcask::file_name(write->file) +
+                                 ", which was intact"};
+  }
+  return std::nullopt;
+}
+
+}  // namespace snowflk::sim

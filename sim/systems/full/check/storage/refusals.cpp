@@ -1,0 +1,168 @@
+#include "sim/systems/full/check/storage/refusals.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "core/bitcask/format/meta.hpp"
+#include "core/bitcask/io/data_drop.hpp"
+#include "sim/systems/full/faults/tampering.hpp"
+#include "sim/systems/full/node/full_node.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+using bitcask::FileKind;
+
+/// Whether the rule reports that something is missing. It may have been in any segment before the
+/// named one.
+bool misses_something(std::string_view rule) {
+  namespace rules = bitcask::rules;
+  constexpr std::array kRules{rules::kSequence, rules::kChain, rules::kKeptMissing, rules::kGap,
+                              rules::kCommitFloor};
+  return std::ranges::find(kRules, rule) != kRules.end();
+}
+
+/// Hints and merged files take numbers between those of segments.
+bool is_next_segment(bitcask::FileId file, bitcask::FileId of, const Disk& disk) {
+  if (file.kind != FileKind::segment || of.kind != FileKind::segment || file <= of) return false;
+  std::vector<bitcask::FoundFile> files;
+  disk.list(files);
+  return std::ranges::none_of(files,
+                              [&](const auto& one) { return of < one.file && one.file < file; });
+}
+
+/// A power cut in the first start can leave one valid metadata file. If its manifest is `lost` and
+/// a later one exists, that file looks like an old copy (docs/build-on/FORMAT.md).
+bool makes_meta_look_old(bitcask::FileId lost, const Disk& disk) {
+  if (lost.kind != FileKind::manifest || !disk.has({lost.kind, lost.number + 1})) return false;
+  bitcask::MetaSlots slots;
+  for (u64 number = 0; number < bitcask::kMetaFiles; ++number) {
+    std::vector<std::byte> bytes(bitcask::kMetaBytes);
+    bytes.resize(disk.peek({FileKind::meta, number}, 0, bytes));
+    bitcask::read_meta_file(bytes, number, slots);
+  }
+  return bitcask::choose_meta(slots).meta.manifest == lost.number &&
+         std::ranges::any_of(slots.slots, [](const auto& file) { return !file[0] && !file[1]; });
+}
+
+/// Whether two faults have made the bytes of one read stale, so that two of its tries may be wrong.
+bool was_stale_twice(const bitcask::Rot& rot, const Disk& disk) {
+  const auto is_there = [&](const DiskDamage& damage) {
+    return damage.kind == DamageKind::stale_once && damage.file == rot.file &&
+           damage.offset + damage.bytes > rot.offset &&
+           (rot.bytes == 0 || damage.offset < rot.offset + rot.bytes);
+  };
+  return std::ranges::count_if(disk.damages(), is_there) >= 2;
+}
+
+/// Whether the harm can explain why a node refuses: because of what it found at `rot` or, if that
+/// is null, because of its metadata. Compares files, not bytes: if a header is lost, or lies where
+/// another batch was, the rest of its segment is read differently.
+bool explains(const DiskDamage& damage, const bitcask::Rot* rot, const Disk& disk) {
+  if (damage.kind == DamageKind::wiped) return true;
+  if (damage.kind == DamageKind::rolled_back) return rot == nullptr;
+  if (rot == nullptr) {
+    return damage.file.kind == FileKind::meta ||
+           (damage.kind == DamageKind::lost_file && makes_meta_look_old(damage.file, disk));
+  }
+  // A page that is stale only once does not excuse a running node, which reads it again.
+  const bool served = rot->rule == bitcask::rules::kReadBack;
+  if (served && damage.kind == DamageKind::stale_once && !was_stale_twice(*rot, disk)) return false;
+  if (damage.file == rot->file) return true;
+  if (damage.kind == DamageKind::lost_file && damage.file == bitcask::kDroppedManifest) {
+    return rot->rule == bitcask::rules::kManifest && !disk.has(rot->file);  // It was renamed.
+  }
+  if (rot->rule == bitcask::rules::kWitnessedLost &&
+      is_next_segment(damage.file, rot->file, disk)) {
+    return true;  // The loss shows at the end of the segment before it.
+  }
+  return misses_something(rot->rule) && damage.file.kind == FileKind::segment &&
+         damage.file.number < rot->file.number;
+}
+
+/// From minor 5 on, a single node serves all other keys if a value outside its log is damaged.
+bool stops_for_a_value(const node::Node& node) {
+  if (!node.members().is_only_voter(node.options().self) || node.options().version < 5) {
+    return false;
+  }
+  const bitcask::Survey* survey = node.store().survey();
+  return survey != nullptr && survey->log_is_intact && !survey->rot_is_in_log &&
+         node.store().rot()->bytes != 0;
+}
+
+/// A survey removes a merged file that no snapshot lists yet, and with it the damage that the node
+/// has named. Returns that survey, or null.
+const bitcask::Survey* survey_after_removal(const Host& host) {
+  const bitcask::Store& store = full_node(host).store();
+  const bitcask::Rot* rot = store.rot();
+  const bool is_removed = rot != nullptr && rot->rule == bitcask::rules::kReadBack &&
+                          rot->file.kind == FileKind::merged && !host.disk.has(rot->file);
+  return is_removed ? store.survey() : nullptr;
+}
+
+}  // namespace
+
+bool refuses(const World& world, NodeId node) {
+  const Host& host = world.host(node);
+  // The cluster knows another directory of this node.
+  const bool stranger = host.may_be_stranger() && host.node->phase() == node::Phase::waiting;
+  const bool is_over =
+      host.mended || full_node(host).store().installed();  // The damaged files may be gone.
+  const bool found_rot = host.node->phase() == node::Phase::refusing && !is_over;
+  return host.given_up || stranger || found_rot;
+}
+
+std::string refusal_reason(const World& world, NodeId node) {
+  if (full_node(world, node).phase() == node::Phase::waiting) return "its directory is a new one";
+  const std::string_view reason = full_node(world, node).refusing_reason();
+  return reason.empty() ? full_node(world, node).store().reason() : std::string{reason};
+}
+
+std::vector<DiskDamage> excuses(const World& world, NodeId node) {
+  const Host& host = world.host(node);
+  const bitcask::Rot* rot = full_node(host).store().rot();
+  if (rot != nullptr && rot->rule == bitcask::rules::kDropped) {
+    return {DiskDamage{.kind = DamageKind::dropped, .file = rot->file}};
+  }
+  if (stops_for_a_value(full_node(host))) return {};
+  std::vector<DiskDamage> damages = host.disk.damages();
+  const bitcask::Survey* survey = survey_after_removal(host);
+  std::erase_if(damages, [&](const DiskDamage& damage) {
+    if (survey != nullptr && !survey->log_is_intact && damage.file.kind == FileKind::segment) {
+      return false;
+    }
+    const bool took_id = host.lost_id && rot == nullptr && damage.file.kind == FileKind::ids;
+    return !took_id && !explains(damage, rot, host.disk);
+  });
+  return damages;
+}
+
+bool is_outvoted(const World& world, NodeId node) {
+  const bitcask::Rot* rot = full_node(world, node).store().rot();
+  return rot != nullptr && rot->rule == bitcask::rules::kStateDiffers;
+}
+
+Finding unexcused_refusal(const World& world, bool states_may_differ) {
+  for (u32 id = 1; id <= world.size(); ++id) {
+    if (!refuses(world, NodeId{id}) || !excuses(world, NodeId{id}).empty()) continue;
+    const bitcask::Rot* rot = full_node(world, NodeId{id}).store().rot();
+    // With an intact log it starts again soon, or the check of convergence fails.
+    const bitcask::Survey* survey = survey_after_removal(world.host(NodeId{id}));
+    if (survey != nullptr && survey->log_is_intact) continue;
+    if (is_outvoted(world, NodeId{id}) && states_may_differ) continue;
+    return Violation{
+        .property = "refusal_without_rot",
+        .kind = ViolationKind::liveness,
+        .sentence = fmt::format(
+            "node {} refuses to take part, though nothing on its disk was damaged there: "
+            "{} (seen at {})",
+            id, refusal_reason(world, NodeId{id}), text_of(Instant{world.now().value})),
+        .rule = std::string{rot == nullptr ? "metadata" : rot->rule}};
+  }
+  return std::nullopt;
+}
+
+}  // namespace snowflk::sim

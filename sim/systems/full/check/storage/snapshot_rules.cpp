@@ -1,0 +1,163 @@
+#include "sim/systems/full/check/storage/snapshot_rules.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include <utility>
+#include "core/node/node.hpp"
+#include "core/node/snapshot/snapshot_sender.hpp"
+#include "sim/base/frames_seen.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+/// As docs/run/STORAGE.md promises.
+constexpr std::size_t kSealedForRepairs = 3;
+constexpr std::size_t kSealedForFollower = 8;
+
+Violation broken_rule(const StepView& view, const char* property, ViolationKind kind,
+                      std::string_view what) {
+  return {
+      .property = property,
+      .kind = kind,
+      .sentence = fmt::format("node {} {} (seen at {})", view.node.value, what, text_of(view.at))};
+}
+
+template <class T>
+std::optional<T> message_if(Bytes frame) {
+  const bool is_it = peek_kind(frame) == static_cast<wire::FrameKind>(T::kFrameKind);
+  return is_it ? message_in<T>(frame) : std::nullopt;
+}
+
+Finding judge_answer(const StepView& view, Bytes frame) {
+  if (const auto reply = message_if<wire::InstallSnapshotReply>(frame);
+      reply && !reply->installed) {
+    const auto part = message_if<wire::InstallSnapshot>(view.heard);
+    const bool answers =
+        part && part->term == view.term && part->last_included_index == reply->last_included_index;
+    if (answers) view.note_checked("install_keeps_log");
+    if (answers && view.log->contains(part->last_included_index, part->last_included_term)) {
+      return broken_rule(view, "install_keeps_log", ViolationKind::safety,
+                         "asks for more of a snapshot whose last entry it has");
+    }
+  }
+  if (const auto reply = message_if<wire::RebuildReply>(frame)) {
+    const auto request = message_if<wire::Rebuild>(view.heard);
+    if (request) view.note_checked("rebuilt_up_to_date");
+    if (request && request->last_term > reply->last_log_term) {
+      return broken_rule(view, "rebuilt_up_to_date", ViolationKind::safety,
+                         "offers its log to a damaged node of a later term");
+    }
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+Finding hint_copy_is_used(const StepView& view, const Disk& disk) {
+  if (view.state == nullptr || view.state->raft() != nullptr) return std::nullopt;
+  for (const bitcask::DiskRead& read : view.reads) {
+    if (read.file.kind == bitcask::FileKind::hint_copy) view.note_checked("hint_copy_is_used");
+  }
+  const bitcask::Rot* rot = view.state->store().rot();
+  if (rot == nullptr || rot->file.kind != bitcask::FileKind::hint) return std::nullopt;
+  bool begins = false;
+  for_each_event(view,
+                 Overloaded{[&](const node::Refusing&) { begins = true; }, [](const auto&) {}});
+  const bitcask::FileId copy{bitcask::FileKind::hint_copy, rot->file.number};
+  if (!begins || std::ranges::count(view.state->files(), copy, &bitcask::FoundFile::file) == 0) {
+    return std::nullopt;
+  }
+  const auto truncates_copy = [&](const DiskDamage& damage) {
+    return damage.kind == DamageKind::range && damage.file == copy &&
+           has_file(view.state->files(), copy, damage.offset);
+  };
+  if (std::ranges::any_of(disk.damages(), truncates_copy)) {
+    return std::nullopt;  // Its size shows that.
+  }
+  return broken_rule(view, "hint_copy_is_used", ViolationKind::liveness,
+                     "refuses for a hint whose copy it has not tried");
+}
+
+Finding SnapshotRules::observe(const StepView& view) {
+  if (view.state == nullptr || !view.state->options().compacts) return std::nullopt;
+  const node::Node& node = *view.state;
+  if (node.raft() == nullptr) return std::nullopt;
+  for (const node::Send& send : view.sends) {
+    if (Finding finding = judge_answer(view, send.frame)) return finding;
+  }
+  if (nodes_.size() < view.node.value) nodes_.resize(view.node.value);
+  SinceStart& since = nodes_[view.node.value - 1];
+  if (Finding found = view.events.empty() ? std::nullopt : after_events(view, since)) return found;
+  Finding finding = keeps_log_for_followers(view, since);
+  if (!node.raft()->leader().nobody() || node.is_full() || node.was_told_to_merge()) {
+    since.may_drop = true;
+  }
+  return finding;
+}
+
+Finding SnapshotRules::after_events(const StepView& view, SinceStart& since) {
+  const bitcask::Store& store = view.state->store();
+  const node::Options& options = view.state->options();
+  bool taken = false;
+  for_each_event(view,
+                 Overloaded{[&](const node::Started&) { since = {.floor = store.floor()}; },
+                            [&](const node::SnapshotTaken&) { taken = true; }, [](const auto&) {}});
+  if (!taken) return std::nullopt;
+  view.note_checked("log_as_listed");
+  const auto in_log = std::ranges::count_if(
+      store.manifest().segments, [](const auto& row) { return !row.compacted && !row.doomed; });
+  if (store.sealed_segments() >= static_cast<std::size_t>(in_log)) {
+    return broken_rule(view, "log_as_listed", ViolationKind::liveness,
+                       "counts more segments in its log than its manifest lists");
+  }
+  const bool must_keep =
+      options.repairs && view.state->members().ids().size() > 1 && !since.may_drop;
+  if (must_keep) view.note_checked("log_kept_for_repairs");
+  if (must_keep && store.floor() > since.floor && store.sealed_segments() < kSealedForRepairs) {
+    return broken_rule(view, "log_kept_for_repairs", ViolationKind::liveness,
+                       "has dropped entries before it knew a leader");
+  }
+  return std::nullopt;
+}
+
+Finding SnapshotRules::keeps_log_for_followers(const StepView& view, SinceStart& since) {
+  const node::Node& node = *view.state;
+  const std::size_t sealed = node.store().sealed_segments();
+  const bool sends_part = std::ranges::any_of(view.sends, [](const node::Send& send) {
+    return message_if<wire::InstallSnapshot>(send.frame).has_value() ||
+           message_if<wire::InstallState>(send.frame).has_value();
+  });
+  if (sends_part || sealed < since.sealed_for_install) since.sealed_for_install = sealed;
+  if (node.snapshot_sender().active()) {
+    const u64 filled = node.snapshot_sender().bytes() / node.store().segment_bytes();
+    since.sealed_for_install = std::min<std::size_t>(since.sealed_for_install, filled);
+  }
+  if (message_if<wire::NoRoom>(view.heard)) since.no_room_at[view.heard_from] = view.clock;
+  const LogIndex floor = node.store().manifest().start.last_index;
+  const LogIndex before = std::exchange(since.next_floor, floor);
+  // The step itself may have sealed a segment.
+  const bool is_long = sealed >= kSealedForFollower + since.sealed_for_install;
+  if (floor == before || is_long || view.role != raft::Role::leader) return std::nullopt;
+  if (node.options().compacts_on_request) return std::nullopt;
+  if (node.is_short_of_room()) return view.skip("log_kept_for_followers", SkipReason::little_room);
+  view.note_checked("log_kept_for_followers");
+  for (const NodeId voter : node.members().ids()) {
+    const auto said = since.no_room_at.find(voter);
+    if (said != since.no_room_at.end() &&
+        view.clock - said->second < node.options().election_timeout_max) {
+      continue;
+    }
+    const raft::Progress& progress = node.raft()->progress(voter);
+    const bool answers = view.clock - progress.last_contact < node.options().election_timeout_max;
+    const bool needs = progress.match_index >= before && progress.match_index < floor;
+    if (voter != view.node && answers && needs && progress.state != raft::ProgressState::snapshot) {
+      return broken_rule(view, "log_kept_for_followers", ViolationKind::liveness,
+                         "drops entries that node " + text_of(voter) + " is about to get");
+    }
+  }
+  return std::nullopt;
+}
+
+}  // namespace snowflk::sim

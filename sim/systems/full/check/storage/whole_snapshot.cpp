@@ -1,0 +1,85 @@
+#include "sim/systems/full/check/storage/whole_snapshot.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "core/bitcask/format/hint.hpp"
+#include "core/bitcask/keys/keydir.hpp"
+#include "sim/systems/full/node/full_node.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+bool lists_data(const bitcask::Manifest& manifest, bitcask::FileId file) {
+  if (file.kind == bitcask::FileKind::merged) {
+    return std::ranges::count(manifest.merged, file.number, &bitcask::ManifestFile::number) != 0;
+  }
+  return std::ranges::any_of(manifest.segments, [&](const bitcask::ManifestSegment& row) {
+    return row.segment == file.number && !row.doomed;
+  });
+}
+
+/// The row of a small record comes again when the node has learned its size.
+bool is_large(u64 slot) {
+  const auto place = bitcask::RecordLocation::unpack(slot);
+  return place != bitcask::kDamageMark && place.length > bitcask::RecordLocation::kUnsizedLength;
+}
+
+/// What is wrong with the snapshot, as a clause; empty: nothing.
+std::string flaw_of(const bitcask::Manifest& manifest, const Disk& disk) {
+  bitcask::Keydir keys;
+  std::vector<std::byte> bytes;
+  std::optional<bitcask::FileId> repeated_in;
+  for (const bitcask::ManifestFile& hint : manifest.hints) {
+    const bitcask::FileId file{bitcask::FileKind::hint, hint.number};
+    bytes.resize(hint.bytes);
+    bytes.resize(disk.peek(file, 0, bytes));
+    bitcask::HintDecoder decoder{hint.number};
+    const auto take = [&](Bytes key, u64 place) {
+      const auto before =
+          place == bitcask::HintEncoder::kErased ? keys.erase(key) : keys.put(key, place);
+      // A row may come twice in the first hint, if its table was split meanwhile.
+      if (before == place && is_large(place) && hint != manifest.hints.front()) repeated_in = file;
+    };
+    const bool is_whole = decoder.feed(bytes, take, [](Bytes) {}) && decoder.at_end();
+    if (!is_whole || disk.is_unsynced(file, 0)) {
+      return file_name(file) + " is not whole and durable";
+    }
+  }
+  if (manifest.key_count.keys != 0 && keys.size() != manifest.key_count.keys) {
+    return fmt::format("its hints have {} of {} keys", keys.size(), manifest.key_count.keys);
+  }
+  if (repeated_in) return file_name(*repeated_in) + " repeats a row, so an install sends it twice";
+  std::string flaw;
+  keys.for_each([&](Bytes, u64 slot) {
+    const auto place = bitcask::RecordLocation::unpack(slot);
+    const bitcask::FileId file = bitcask::data_file(place.segment);
+    if (place == bitcask::kDamageMark) return;
+    if (!lists_data(manifest, file)) {
+      flaw = "a key points into " + file_name(file) + ", which it does not list";
+    }
+    if (disk.is_unsynced(file, place.offset)) {
+      flaw = "a value in " + file_name(file) + " is not durable";
+    }
+  });
+  return flaw;
+}
+
+}  // namespace
+
+Finding whole_snapshot(const Host& host, Judged& judged) {
+  if (host.disk.counters().lies != 0 || !host.disk.damages().empty()) {
+    return judged.skip("whole_snapshot", SkipReason::damaged_disk);
+  }
+  judged.note("whole_snapshot");
+  const bitcask::Manifest& manifest = full_node(host).store().counted();
+  const std::string flaw = flaw_of(manifest, host.disk);
+  if (flaw.empty()) return std::nullopt;
+  return Violation{.property = "whole_snapshot",
+                   .kind = ViolationKind::safety,
+                   .sentence = fmt::format("node {} has taken a snapshot up to entry {}, but {}",
+                                           host.id.value, manifest.snapshot.value, flaw)};
+}
+
+}  // namespace snowflk::sim

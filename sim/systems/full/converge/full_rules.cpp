@@ -1,0 +1,144 @@
+#include "sim/systems/full/converge/full_rules.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "core/node/audit/comparison.hpp"
+#include "core/node/membership/member_directories.hpp"
+#include "sim/check/convergence/participants.hpp"
+#include "sim/systems/full/check/state/keydir_matches_map.hpp"
+#include "sim/systems/full/check/storage/refusals.hpp"
+#include "sim/systems/full/converge/dispute.hpp"
+#include "sim/systems/full/faults/tampering.hpp"
+#include "sim/systems/full/node/full_node.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+/// Whether the node was removed, runs, and can be told so, but does not know it.
+bool misses_its_removal(const World& world, NodeId node) {
+  if (world.members().has(node) || !is_able(world, node) || !world.is_up(node)) return false;
+  const node::Node& former = full_node(world, node);
+  return former.phase() == node::Phase::running && !former.directories().is_removed() &&
+         former.options().introduces && former.options().version >= raft::kWholeRaftSince;
+}
+
+/// Whether nothing keeps `leader` from repairing the node.
+bool is_due_for_repair(const World& world, NodeId node, NodeId leader) {
+  const Host& host = world.host(node);
+  if (!world.members().has(node)) return false;
+  if (!full_node(host).is_repairing() || host.misled || world.is_left_out(node)) return false;
+  if (world.is_left_out(leader) || !full_node(world, leader).can_compact()) return false;
+  return !full_node(host).directories().refuses(leader) &&
+         !full_node(world, leader).directories().refuses(node);
+}
+
+/// A node with a damaged value cannot compare its state. The only member has no need to.
+bool abstains(const World& world, NodeId node) {
+  if (world.members().ids().size() == 1) return false;
+  return world.host(node).disk.was_harmed() && full_node(world, node).comparison().has_abstained();
+}
+
+/// A node that refuses its directory has no state, and neither has a wiped node that stays down.
+bool has_majority(const World& world, Planted state) {
+  return world.members().holds_for_majority([&](NodeId node) {
+    const Host& host = world.host(node);
+    if (host.given_up || abstains(world, node)) return false;
+    return (world.is_up(node) || !host.wiped) && planted_in(host) == state;
+  });
+}
+
+/// A missing key shows in the hash of every slice. The dispute stays on the first of them, so it
+/// can hide that the nodes with the key have different values.
+bool seems_to_have_majority(const World& world, NodeId node) {
+  const auto has_key = [&](NodeId id) { return planted_in(world.host(id)) != Planted::absent; };
+  return has_key(node) && world.members().holds_for_majority(has_key);
+}
+
+class FullRules final : public ConvergenceRules {
+ public:
+  [[nodiscard]] bool refuses(const World& world, NodeId node) const override {
+    return sim::refuses(world, node);
+  }
+
+  // A snapshot can spread a corrupted state, so the outvoted node may be the correct one.
+  [[nodiscard]] RefusalCause refusal(const World& world, NodeId node) const override {
+    return {.reason = refusal_reason(world, node),
+            .damages = excuses(world, node),
+            .is_divergence = is_outvoted(world, node) && any_has_diverged(world)};
+  }
+
+  [[nodiscard]] std::string pending_work(const World& world, NodeId node,
+                                         NodeId leader) const override {
+    if (misses_its_removal(world, node)) {
+      return fmt::format("n{} does not know of its removal", node.value);
+    }
+    if (!is_due_for_repair(world, node, leader)) return {};
+    return fmt::format("n{} is not repaired", node.value);
+  }
+
+  [[nodiscard]] std::string state_difference(const World& world, NodeId node,
+                                             NodeId leader) const override {
+    if (is_split(world)) {
+      const node::Comparison& compared = full_node(world, node).comparison();
+      if (compared.is_in_doubt()) return {};
+      if (compared.is_disputed() && seems_to_have_majority(world, node)) return {};
+      return fmt::format("no state has a majority, but n{} does not say so", node.value);
+    }
+    if (planted_in(world.host(node)) == planted_in(world.host(leader))) return {};
+    // The scrub, which would find that damage, waits for all members.
+    const bool scrubs = core_size(world) == world.member_ids().size();
+    if (!scrubs && abstains(world, has_rare_state(world, leader) ? leader : node)) return {};
+    return fmt::format("n{} and the leader have different states", node.value);
+  }
+
+  [[nodiscard]] bool intervene(scenario::RunState& run) const override { return end_dispute(run); }
+
+  // A node may notice late that its leader has lost power. The leader, which has restarted, ignores
+  // it until it has introduced itself on a new stream.
+  [[nodiscard]] bool is_known_to_leader(const World& world, NodeId node,
+                                        NodeId leader) const override {
+    return !full_node(world, leader).options().introduces ||
+           world.links().streams().stands(node, leader);
+  }
+
+  [[nodiscard]] u64 repair_count(const World& world) const override {
+    if (!world.options().node.repairs) return 0;
+    u64 sum = 0;
+    for (const NodeId node : world.nodes()) sum += full_node(world, node).incarnation().value;
+    return sum;
+  }
+
+  [[nodiscard]] bool reads_lost_value(const World& world,
+                                      const Clients::FinalRead& read) const override {
+    if (!world.members().is_only_voter(world.leader())) return false;
+    std::vector<std::string_view> words;
+    world.history().words(world.history().operation(read.operation), words);
+    return std::any_of(words.begin() + 1, words.end(), [&](std::string_view key) {
+      return has_lost_value(world.host(read.node), key);
+    });
+  }
+
+  // A full node repeats the request.
+  [[nodiscard]] Duration dropped_read_delay(const World& /*world*/) const override { return {}; }
+};
+
+}  // namespace
+
+const ConvergenceRules& full_convergence_rules() {
+  static const FullRules kRules;
+  return kRules;
+}
+
+bool has_rare_state(const World& world, NodeId node) {
+  return !has_majority(world, planted_in(world.host(node)));
+}
+
+bool is_split(const World& world) {
+  constexpr std::array kStates{Planted::right, Planted::wrong, Planted::absent};
+  return any_has_diverged(world) &&
+         std::ranges::none_of(kStates, [&](Planted state) { return has_majority(world, state); });
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,63 @@
+#include "sim/systems/full/converge/operator_duties.hpp"
+
+#include <algorithm>
+
+#include "sim/check/convergence/participants.hpp"
+#include "sim/systems/full/converge/dispute.hpp"
+#include "sim/systems/full/faults/replacement.hpp"
+
+namespace snowflk::sim::scenario {
+namespace {
+
+/// Whether the node is on its way up with a new directory.
+bool starts_anew(const World& world, NodeId node) {
+  const Host& host = world.host(node);
+  if ((!(host.wiped && host.bootstraps) && !host.rolled_back) || host.given_up) return false;
+  return !world.is_up(node) || host.node->phase() == node::Phase::booting;
+}
+
+}  // namespace
+
+bool upgrade_given_up(RunState& run) {
+  if (!run.world.healing().may_have_given_up()) return true;
+  i64 newest = -kVersionsAway;
+  for (const NodeId id : run.world.nodes()) {
+    newest = std::max(newest, run.world.host(id).newest_version);
+  }
+  for (const NodeId id : run.world.nodes()) {
+    const bool is_older = run.world.host(id).next_version < newest;
+    if (is_older && !run.world.is_left_out(id)) run.controls().upgrade(id, newest);
+  }
+  return run.settle();
+}
+
+bool end_older_types(RunState& run) {
+  bool any = false;
+  for (const NodeId id : run.world.nodes()) {
+    if (!run.world.is_up(id) || !run.world.host(id).runs_older_type(run.world.options())) continue;
+    if (run.world.is_left_out(id)) continue;
+    run.controls().upgrade(id, run.world.host(id).next_version);
+    any = true;
+  }
+  return !any || run.settle();
+}
+
+bool admit_new_directories(RunState& run, VirtualTime limit) {
+  constexpr Duration kPause = milliseconds(500);
+  for (const NodeId node : run.world.nodes()) {
+    if (run.world.is_left_out(node) || !run.world.members().has(node)) continue;
+    while (starts_anew(run.world, node) && run.world.now() < limit) {
+      if (!run.run_for(kPause)) return false;
+    }
+    while (waits_for_replacement(run.world, node) && majority_is_possible(run.world)) {
+      if (run.world.now() >= limit) return true;  // find_rest() says what is missing.
+      ask_to_replace(run.world, run.controls(), node, directory_of(run.world, node));
+      if (!run.run_for(kPause)) return false;
+      // The majority for the replacement may need a snapshot, and a leader in doubt sends none.
+      if (waits_for_replacement(run.world, node) && !end_dispute(run)) return false;
+    }
+  }
+  return true;
+}
+
+}  // namespace snowflk::sim::scenario

@@ -1,0 +1,30 @@
+#include "sim/systems/full/converge/type_switch.hpp"
+
+#include <fmt/format.h>
+
+#include "core/node/membership/type_versions.hpp"
+#include "sim/systems/full/node/full_node.hpp"
+#include "sim/world/world.hpp"
+
+namespace snowflk::sim {
+
+Finding missing_type_switch(const World& world) {
+  const u32 newest = world.options().type->newest_version();
+  const NodeId leader = world.leader();
+  if (leader.nobody() || world.options().node.minor < wire::TypeVersion::kSince) return {};
+  const u32 used = full_node(world, leader).replica().machine().type_version();
+  if (used == newest) return {};
+  std::string sentence =
+      fmt::format("all members have version {} of {}, but the cluster stays in version {}", newest,
+                  kv::service_of(world.options().type).name(), used);
+  for (const NodeId member : world.member_ids()) {
+    const std::string& failure = full_node(world, member).type_versions().failure();
+    if (failure.empty()) continue;
+    sentence += ": " + failure;
+    break;
+  }
+  return Violation{
+      .property = "type_switch", .kind = ViolationKind::liveness, .sentence = sentence};
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,65 @@
+#include "sim/systems/full/faults/lost_vote.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+// How a copy is lost, in Fault::nth.
+constexpr u32 kRotten = 0;
+constexpr u32 kUnreadable = 1;
+constexpr u32 kFileLost = 2;
+
+}  // namespace
+
+bool await_vote(World& world, const Fault& fault, StepRecord& /*record*/) {
+  constexpr Duration kWait = seconds(4);
+  world.lives().traps().arm(Trap{.node = fault.node,
+                                 .effect = std::string{raft::RequestVoteReply::kName},
+                                 .crash = CrashKind::machine,
+                                 .comes_back = true,
+                                 .until = world.now() + kWait,
+                                 .loses_vote = true});
+  return false;
+}
+
+void lose_vote(World& world, NodeId node) {
+  Faults& faults = world.faults();
+  const bool unreadable = happens(faults.place_stream(FaultClass::lost_vote),
+                                  faults.options().lost_vote_unreadable_ppm);
+  const bool with_file =
+      happens(faults.place_stream(FaultClass::lost_vote), faults.options().lost_vote_file_ppm);
+  for (u32 copy = 0; copy < bitcask::kMetaFiles; ++copy) {
+    Fault part;
+    part.kind = FaultClass::lost_vote;
+    part.node = node;
+    part.part = copy;
+    part.nth = unreadable ? kUnreadable : kRotten;
+    if (with_file && copy + 1 == bitcask::kMetaFiles) part.nth = kFileLost;
+    world.ongoing().add({.fault = part, .begins = Duration{0}}, Duration{0}, world.present());
+  }
+}
+
+bool lose_vote_copy(World& world, const OngoingFault& ongoing, u64 /*place*/, StepRecord& record) {
+  const Fault& part = ongoing.fault;
+  Host& at = world.host(part.node);
+  record.node = at.id;
+  const auto slot = at.disk.vote_slot();
+  if (!slot) return false;
+  const u64 byte = *slot + world.faults().place_stream(FaultClass::lost_vote).below(64);
+  const bitcask::FileId file{bitcask::FileKind::meta, part.part};
+  if (part.nth == kFileLost) {
+    // With priorities the next start can come first, and it has listed its files.
+    if (at.running || !at.disk.lose_file(file)) return false;
+    record.what = FileLost{.file = file};
+    return true;
+  }
+  if (part.nth == kUnreadable) {
+    const auto blemished = at.disk.blemish_at(SectorFaultKind::bad_sector, file, *slot, 1, false);
+    if (blemished) record.what = *blemished;
+    return blemished.has_value();
+  }
+  if (!at.disk.rot_at(file, byte)) return false;
+  record.what = DiskRotted{.file = file, .offset = byte};
+  return true;
+}
+
+}  // namespace snowflk::sim

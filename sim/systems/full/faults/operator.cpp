@@ -1,0 +1,130 @@
+#include "sim/systems/full/faults/operator.hpp"
+
+#include <algorithm>
+
+#include "sim/clients/random_call.hpp"
+#include "sim/systems/full/faults/replacement.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+constexpr Duration kOperatorPatience = seconds(3);
+
+/// The words of a RAFT.CHANGE, and the voters after it.
+class Change {
+ public:
+  Change(const World& world, const raft::Configuration& members) : world_(world) {
+    for (const raft::Member& member : members.members()) {
+      if (member.is_voter) voters_.push_back(member.id);
+    }
+  }
+
+  void say(std::string_view verb, NodeId member) {
+    append_change(world_, verb, member, words_);
+    if (verb == "remove" || verb == "promote") std::erase(voters_, member);
+    if (verb == "promote") voters_.push_back(member);
+  }
+  [[nodiscard]] const std::vector<std::string>& words() const { return words_; }
+  [[nodiscard]] bool is_empty() const { return words_.size() == 1; }
+  /// Whether the disks that may be damaged stay a minority. Without voters, the leader refuses.
+  [[nodiscard]] bool is_within_bounds() const {
+    const auto damaged =
+        std::ranges::count_if(voters_, [&](NodeId id) { return world_.faults().may_damage(id); });
+    return damaged == 0 || static_cast<std::size_t>(damaged) * 2 < voters_.size();
+  }
+
+ private:
+  const World& world_;
+  std::vector<NodeId> voters_;
+  std::vector<std::string> words_{"RAFT.CHANGE"};
+};
+
+void add_some(const World& world, const raft::Configuration& members, Prng& prng, Change& change) {
+  for (u32 id = members.highest().value + 1; id <= world.size(); ++id) {
+    if (!can_be_added(world, NodeId{id}) || !prng.chance({change.is_empty() ? 4U : 2U, 6})) break;
+    change.say("add", NodeId{id});
+  }
+}
+
+/// Some changes swap most members, or shrink the cluster to very few.
+void remove_some(NodeId first, const raft::Configuration& members, Prng& prng, Change& change) {
+  change.say("remove", first);
+  const Ratio others = prng.chance({1, 3}) ? Ratio{4, 5} : Ratio{1, 5};
+  for (const NodeId other : members.ids()) {
+    if (other != first && prng.chance(others)) change.say("remove", other);
+  }
+}
+
+}  // namespace
+
+void Operator::ask(Prng& prng, const std::vector<std::string>& words) {
+  const std::vector<NodeId>& members = world_.members().ids();
+  const NodeId any = members[prng.below(members.size())];
+  const NodeId asked = prng.chance({1, 2}) || world_.leader().nobody() ? any : world_.leader();
+  ScriptControls{world_}.propose(asked, std::vector<std::string_view>(words.begin(), words.end()),
+                                 kOperatorPatience);
+}
+
+void Operator::change_members(NodeId drawn) {
+  Prng& prng = world_.faults().place_stream(FaultClass::change);
+  const raft::Configuration members = world_.members().after_joint();
+  const bool stays = members.has(drawn) || prng.chance({1, 8});
+  const NodeId member = stays ? drawn : world_.membership().after(drawn);
+  Change change{world_, members};
+  const bool was_within_bounds = change.is_within_bounds();
+  for (const raft::Member& learner : members.members()) {
+    if (!learner.is_voter && prng.chance({2, 3})) change.say("promote", learner.id);
+  }
+  const bool promotes = !change.is_empty();
+  add_some(world_, members, prng, change);
+  // A cluster that has shrunk cannot grow again once all nodes have been members.
+  const bool is_last = members.ids().size() <= 3 && members.highest().value == world_.size();
+  const u32 alone = is_last ? 1 : 4;
+  const u32 with_others = promotes ? 4 : 0;
+  if (prng.chance({change.is_empty() ? alone : with_others, 8})) {
+    remove_some(member, members, prng, change);
+  }
+  if (change.is_empty() && !prng.chance({1, 3})) return;
+  if (change.is_empty()) change.say("address", member);
+  if (was_within_bounds && !change.is_within_bounds()) return;
+  world_.faults().count(FaultClass::change);
+  ask(prng, change.words());
+}
+
+void Operator::transfer(NodeId member) {
+  Prng& prng = world_.faults().place_stream(FaultClass::transfer);
+  world_.faults().count(FaultClass::transfer);
+  std::vector<std::string> words{"RAFT.TRANSFER"};
+  if (member != world_.leader()) words.push_back(std::to_string(member.value));
+  ask(prng, words);
+}
+
+void Operator::give_command(NodeId member) {
+  Prng& prng = world_.faults().place_stream(FaultClass::command);
+  world_.faults().count(FaultClass::command);
+  // BGREWRITEAOF is the only one that reaches the core as an input of its own.
+  if (prng.chance({1, 3})) return ScriptControls{world_}.give(member, ScriptedInput::compact);
+
+  std::vector<std::string> words;
+  const auto word_for = [&](std::string_view name) {
+    const bool is_right = words.size() == 1;  // Further members are any.
+    const bool mistyped = prng.chance({1, 4});
+    if (name == "directory") {
+      return std::to_string(directory_of(world_, member) + (mistyped ? 1 : 0));
+    }
+    return std::to_string(is_right && !mistyped ? member.value : prng.below(world_.size() + 2));
+  };
+  draw_call(prng, 3, word_for, words, Caller::admin);
+  if (words.front() == "raft.giveup") {
+    // The healing restarts such members in the newer version, whatever they do then. Before ids,
+    // a version did not mark its directory until its first start was complete.
+    const auto lacks_ids = [](const Host& at) { return !knows_ids(at.node->options()); };
+    if (std::ranges::any_of(world_.lives().hosts(), lacks_ids)) return;
+    world_.healing().note_given_up();
+  }
+  const NodeId asked{static_cast<u32>(1 + prng.below(world_.size()))};
+  const std::vector<std::string_view> call{words.begin(), words.end()};
+  ScriptControls{world_}.propose(asked, call, kOperatorPatience);
+}
+
+}  // namespace snowflk::sim

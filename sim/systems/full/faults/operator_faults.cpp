@@ -1,0 +1,183 @@
+// What operators do to a cluster, and silent changes of a state.
+#include <algorithm>
+
+#include "core/node/membership/member_directories.hpp"
+#include "sim/systems/full/faults/full_faults.hpp"
+#include "sim/systems/full/faults/operator.hpp"
+#include "sim/systems/full/faults/replacement.hpp"
+#include "sim/systems/full/faults/tampering.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+/// Whether an operator would start the node in `version`. A node may go back while another one has
+/// never run the later version, because the cluster does not use it yet, unless it has given up
+/// that node. The last node gets the later version when all others run it. Members may be too far
+/// apart to talk only if upgrade_ahead_max is above 1.
+bool may_run(const World& world, const Host& at, i64 version) {
+  if (world.healing().may_have_given_up() && version < at.newest_version) return false;
+  const bool all_talk = std::ranges::all_of(world.lives().hosts(), [&](const Host& other) {
+    return other.id == at.id || understand(version, other.next_version);
+  });
+  if (!all_talk && world.faults().options().upgrade_ahead_max == 1) return false;
+  for (i64 later = 1; later <= kVersionsAway; ++later) {
+    bool all_had = true;
+    bool all_have = true;
+    for (const Host& other : world.lives().hosts()) {
+      if (other.id == at.id) continue;
+      all_had = all_had && other.newest_version >= later;
+      all_have = all_have && other.next_version >= later;
+    }
+    const bool had = at.newest_version >= later;
+    if (version < later ? all_had && had : all_had && !all_have && !had) return false;
+  }
+  return true;
+}
+
+// One node of a rolling upgrade or downgrade: it restarts with another version.
+bool upgrade_node(World& world, const Fault& fault, StepRecord& record) {
+  Host& at = target_of(world, fault, record);
+  if (!at.running) return false;
+  // An earlier version stores no ids. Until its first start is complete, its directory says
+  // nothing, and a later version would take it for a new one.
+  if (!has_ids(at.node->options().version) && at.node->phase() != node::Phase::running) {
+    return false;
+  }
+  const i64 versions = i64{world.faults().options().upgrade_ahead_max} + 1;
+  // A scenario may have set a version outside this range. Then any version in it is a change.
+  const bool among_them = at.version >= 0 && at.version < versions;
+  const i64 version = among_them ? (at.version + fault.nth) % versions : fault.nth - 1;
+  if (!may_run(world, at, version)) return false;
+  // If the members change, a few of the nodes can be all members, and begin a version.
+  if (members_may_change(world.options())) {
+    if (version < at.newest_version) return false;
+    world.healing().note_given_up();
+  }
+  at.set_next_version(version);
+  record.what = NodeUpgraded{.version = version};
+  crash_and_restart(world, at, CrashKind::process, record);
+  return true;
+}
+
+/// Whether an operator who is careful would stop the next node.
+bool all_follow_one_leader(const World& world) {
+  const NodeId leader = world.leader();
+  return !leader.nobody() && std::ranges::all_of(world.lives().hosts(), [&](const Host& at) {
+    const raft::Raft* raft = at.running ? at.node->raft() : nullptr;
+    return raft != nullptr && raft->leader() == leader;
+  });
+}
+
+bool stop_node(World& world, const Fault& fault, StepRecord& record) {
+  Host& at = target_of(world, fault, record);
+  if (!at.running || at.paused) return false;
+  if (world.faults().options().stop_one_by_one && !all_follow_one_leader(world)) return false;
+  at.comes_back = true;
+  record.what = InputGiven{.input = ScriptedInput::stop};
+  drive(world, at, node::Stop{}, record);
+  return true;
+}
+
+void replace_later(World& world, const Fault& fault) {
+  constexpr Duration kPause = milliseconds(500);
+  world.ongoing().add({.fault = fault, .begins = Duration{0}}, kPause, world.present());
+}
+
+// The supervisor starts the node again, and it finds an empty directory.
+bool wipe_directory(World& world, const Fault& fault, StepRecord& record) {
+  Host& at = target_of(world, fault, record);
+  if (!at.has_started || at.disk.used_bytes() == 0) return false;
+  const bool ran = at.running;
+  record.stopped = ran;
+  if (ran) world.lives().end(at, CrashKind::process, Unsynced::drawn, world.surroundings());
+  static_cast<void>(at.disk.wipe());
+  at.wiped = true;
+  at.forgot = true;
+  const bool wrong =
+      happens(world.faults().place_stream(fault.kind), world.faults().options().wrong_start_ppm);
+  at.bootstraps = wrong && knows_ids(at.node->options());
+  if (at.bootstraps) replace_later(world, fault);
+  if (ran) world.lives().boot_later(at, world.surroundings());
+  record.what = NodeWiped{};
+  return true;
+}
+
+// An operator repeats `member replace` until the node takes part. Other faults go on meanwhile.
+bool replace_member(World& world, const OngoingFault& part, u64 /*place*/, StepRecord& /*record*/) {
+  const Fault& fault = part.fault;
+  if (world.host(fault.node).forgot) {
+    if (waits_for_replacement(world, fault.node)) {
+      ask_to_replace(world, ScriptControls{world}, fault.node, directory_of(world, fault.node));
+    }
+    replace_later(world, fault);
+  }
+  return false;
+}
+
+// The operator mistakes the member, or types a wrong directory.
+bool order_by_mistake(World& world, const Fault& fault, StepRecord& /*record*/) {
+  const bool mistyped = world.faults().place_stream(fault.kind).chance({1, 2});
+  const u64 directory = directory_of(world, fault.node) + (mistyped ? 1 : 0);
+  const Host& at = world.host(fault.node);
+  if (at.wiped || at.rolled_back) return false;  // That could be the right order.
+  if (ask_to_replace(world, ScriptControls{world}, fault.node, directory)) {
+    world.faults().count(fault.kind);
+  }
+  return false;
+}
+
+// The operator does the next of three things: copy, roll back, admit.
+bool use_older_copy(World& world, const Fault& fault, StepRecord& record) {
+  Host& at = target_of(world, fault, record);
+  if (waits_for_replacement(world, at.id)) {
+    ask_to_replace(world, ScriptControls{world}, at.id, directory_of(world, at.id));
+    return false;
+  }
+  if (!all_follow_one_leader(world) || !is_audited(world, at)) return false;
+  if (!would_notice_copy(world, at) || world.faults().place_stream(fault.kind).chance({1, 4})) {
+    copy_directory(at);
+    record.what = NodeTampered{.how = Tampering::copy};
+    return true;
+  }
+  record.what = NodeTampered{.how = Tampering::roll_back};
+  crash_and_restart(world, at, CrashKind::process, record);
+  roll_back(at);
+  return true;
+}
+
+bool plant_divergence(World& world, const Fault& fault, StepRecord& record) {
+  constexpr Duration kTimeout = seconds(3);
+  Host& at = target_of(world, fault, record);
+  if (!at.running || kv::service_of(world.options().type).type() != nullptr) return false;
+  if (planted_in(at) == Planted::absent && !any_has_diverged(world)) {
+    ScriptControls{world}.propose(at.id, kPlantingCommand, kTimeout);
+    return false;
+  }
+  record.what = NodeTampered{.how = Tampering::diverge};
+  return diverge(at);
+}
+
+template <void (Operator::*kAction)(NodeId)>
+bool operate(World& world, const Fault& fault, StepRecord& /*record*/) {
+  (Operator{world}.*kAction)(fault.node);
+  return false;
+}
+
+}  // namespace
+
+std::span<const FaultEffect> operator_faults() {
+  static constexpr auto kEffects = std::to_array<FaultEffect>({
+      {FaultClass::upgrade, upgrade_node},
+      {FaultClass::stop, stop_node},
+      {FaultClass::wipe, wipe_directory, nullptr, replace_member},
+      {FaultClass::mistake, order_by_mistake},
+      {FaultClass::roll_back, use_older_copy},
+      {FaultClass::diverge, plant_divergence},
+      {FaultClass::command, operate<&Operator::give_command>},
+      {FaultClass::change, operate<&Operator::change_members>},
+      {FaultClass::transfer, operate<&Operator::transfer>},
+  });
+  return kEffects;
+}
+
+}  // namespace snowflk::sim

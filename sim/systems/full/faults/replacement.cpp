@@ -1,0 +1,66 @@
+#include "sim/systems/full/faults/replacement.hpp"
+
+#include <algorithm>
+#include <array>
+#include <string>
+
+#include "core/node/membership/member_directories.hpp"
+#include "sim/systems/full/node/full_node.hpp"
+
+namespace snowflk::sim {
+
+bool waits_for_replacement(const World& world, NodeId node) {
+  const Host& host = world.host(node);
+  return world.is_up(node) && host.may_be_stranger() && world.members().has(node) &&
+         full_node(world, node).phase() == node::Phase::waiting;
+}
+
+u64 directory_of(const World& world, NodeId node) {
+  return full_node(world, node).directories().own();
+}
+
+bool ask_to_replace(const World& world, ScriptControls controls, NodeId node, u64 directory) {
+  constexpr Duration kTimeout = seconds(3);
+  const std::string member = std::to_string(node.value);
+  const std::string shown = std::to_string(directory);
+  for (const NodeId other : world.nodes()) {
+    const bool serves =
+        world.is_up(other) && full_node(world, other).phase() == node::Phase::running;
+    if (other == node || !serves || world.is_paused(other) || world.is_left_out(other)) continue;
+    if (!world.members().has(other)) continue;
+    const std::array<std::string_view, 3> words{"RAFT.REPLACE", member, shown};
+    controls.propose(other, words, kTimeout);
+    return true;
+  }
+  return false;
+}
+
+bool can_be_added(const World& world, NodeId node) {
+  return world.is_up(node) && full_node(world, node).phase() == node::Phase::waiting &&
+         full_node(world, node).directories().has_stored_id();
+}
+
+void append_change(const World& world, std::string_view verb, NodeId node,
+                   std::vector<std::string>& words) {
+  words.emplace_back(verb);
+  words.push_back(std::to_string(node.value));
+  if (verb == "add") words.push_back(std::to_string(directory_of(world, node)));
+  if (verb == "add" || verb == "address") {
+    words.push_back("n" + std::to_string(node.value) + ":" +
+                    std::to_string(1 + world.history().operations().size()));
+  }
+}
+
+bool adds_wrong_directory(const World& world, std::span<const std::string_view> words) {
+  if (words.front() != "RAFT.CHANGE") return false;
+  for (std::size_t at = 1; at + 2 < words.size(); ++at) {
+    const auto is_named = [&](NodeId node) {
+      return words[at + 1] == std::to_string(node.value) &&
+             words[at + 2] == std::to_string(directory_of(world, node));
+    };
+    if (words[at] == "add" && std::ranges::none_of(world.nodes(), is_named)) return true;
+  }
+  return false;
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,148 @@
+// The system of full nodes: the whole core, as the server runs it.
+#include <algorithm>
+
+#include "core/node/membership/versions.hpp"
+#include "sim/faults/common_faults.hpp"
+#include "sim/swarm/table.hpp"
+#include "sim/systems/full/check/full_checks.hpp"
+#include "sim/systems/full/converge/converge.hpp"
+#include "sim/systems/full/converge/full_rules.hpp"
+#include "sim/systems/full/converge/operator_duties.hpp"
+#include "sim/systems/full/faults/full_faults.hpp"
+#include "sim/systems/full/faults/replacement.hpp"
+#include "sim/systems/full/node/coverage.hpp"
+#include "sim/systems/full/node/full_node.hpp"
+#include "sim/systems/full/probes/connection_order.hpp"
+#include "sim/systems/full/verbs/compaction.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+bool is_new_cluster_spared(const World& world) {
+  if (!world.options().faults.spares_new_cluster) return false;
+  const u16 first = minor_of(world.options().node.minor, first_version(world.options()));
+  const auto uses_it = [&](const Host& at) {
+    return full_node(at).versions().in_use(at.node->applied_index()) >= first;
+  };
+  const auto founders = world.lives().hosts().first(founders_of(world.options()));
+  return !std::ranges::all_of(founders, &Host::has_started) ||
+         std::ranges::none_of(world.lives().hosts(), uses_it);
+}
+
+/// Whether the cluster could heal after damage to a disk. It could not while it is new
+/// (FaultOptions::spares_new_cluster), or too small to do without the disks that may be damaged.
+bool may_be_damaged(const World& world) {
+  if (is_new_cluster_spared(world)) return false;
+  if (world.options().faults.change_every == Duration{0} || world.options().safety_only) {
+    return true;
+  }
+  u32 sound = 0;
+  for (const Host& at : world.lives().hosts()) {
+    sound |= world.faults().may_damage(at.id) ? 0 : set_of(at.id);
+  }
+  return world.is_majority(sound);
+}
+
+class FullSystem final : public System {
+ public:
+  [[nodiscard]] std::unique_ptr<SimNode> make_node(const WorldOptions& options,
+                                                   NodeId id) const override {
+    return std::make_unique<FullNode>(options, id);
+  }
+  [[nodiscard]] std::unique_ptr<Checks> make_checks(const WorldOptions& options) const override {
+    return make_full_checks(options);
+  }
+  [[nodiscard]] bool has_properties(PropertyFamily family) const override {
+    using enum PropertyFamily;
+    return family == raft || family == core_raft || family == full;
+  }
+  [[nodiscard]] bool uses_streams() const override { return true; }
+  [[nodiscard]] CommandMix commands(const WorldOptions& /*options*/) const override {
+    return CommandMix::all;
+  }
+
+  /// "broadcastTime << electionTimeout" (§5.6)
+  void fit_options(const WorldOptions& /*before*/, WorldOptions& options) const override {
+    NodeTimes& node = options.node;
+    const Duration way = options.network.delay_min + options.network.delay_mean;
+    node.election_timeout_min = std::max(node.election_timeout_min, way * 6);
+    node.election_timeout_max =
+        std::max(node.election_timeout_max, node.election_timeout_min * 3 / 2);
+    node.heartbeat_interval = std::min(node.heartbeat_interval, node.election_timeout_min / 3);
+    if (options.clock.tick == Duration{0}) return;
+    for (Duration* time : {&node.election_timeout_min, &node.election_timeout_max,
+                           &node.heartbeat_interval, &node.park_timeout, &node.request_timeout}) {
+      time->value -= time->value % options.clock.tick.value;
+    }
+  }
+
+  [[nodiscard]] const FaultEffect* fault_effect(FaultClass kind) const override {
+    return find_effect(kind, {network_faults(), host_faults(), disk_faults(), operator_faults()});
+  }
+  [[nodiscard]] bool admit_fault(const World& world, Fault& fault) const override {
+    return row_of(fault.kind).hits != Hits::damaged_node || may_be_damaged(world);
+  }
+  [[nodiscard]] std::vector<LeftOut> draw_left_out(World& world) const override {
+    return is_new_cluster_spared(world) ? std::vector<LeftOut>{} : draw_minority(world, {});
+  }
+
+  [[nodiscard]] bool probe_under_faults(scenario::RunState& run) const override {
+    const WorldOptions& options = run.world.options();
+    if (!options.node.connection_trial || options.type != &kv::key_value_type()) return true;
+    return !run.manner.tries_rest || run.take_trial(judge_connections(run.world, *run.checks));
+  }
+  [[nodiscard]] bool prepare_healing(scenario::RunState& run) const override {
+    return upgrade_given_up(run) && end_older_types(run);
+  }
+  [[nodiscard]] bool converges(scenario::RunState& run, VirtualTime limit) const override {
+    return full_nodes_converge(run, limit);
+  }
+  [[nodiscard]] const ConvergenceRules& convergence_rules() const override {
+    return full_convergence_rules();
+  }
+
+  [[nodiscard]] SearchTuning tuning() const override {
+    return {.oldest_changed_minor = swarm::kModernMinor, .node_probes_ppm = kMillion / 2};
+  }
+  void apply_profile(u32 number, WorldOptions& options) const override {
+    if (options.nodes < 3 || options.type->newest_version() > 1) return;
+    const auto profiles = swarm::focuses_of(hunt::Recipe::kImpliedGenerator);
+    WorldOptions changed = options;
+    profiles[number % profiles.size()].focus(stream_of(number, 0, Stream::hunt), changed);
+    if (members_may_change(options)) changed.nodes = options.nodes;
+    options = changed;
+  }
+  [[nodiscard]] std::unique_ptr<hunt::Coverage> make_coverage() const override {
+    return hunt::make_full_coverage();
+  }
+
+  [[nodiscard]] std::string unsupported_key(std::string_view key) const override {
+    if (key == "snapshot") return {};
+    return key.starts_with("nodes") ? "this key needs protocol nodes" : kKeyNeedsUserCode;
+  }
+  [[nodiscard]] bool prepare_script(scenario::RunState& run) const override {
+    return run.scenario->compacted.empty() ? System::prepare_script(run)
+                                           : compact_starting_logs(run);
+  }
+  [[nodiscard]] std::string_view obstacle(const scenario::RunState& run, const scenario::Step& step,
+                                          NodeId node) const override {
+    const bool is_recorded = run.scenario->recorded;
+    if (const auto* compact = step.args_if<scenario::CompactArgs>()) {
+      // A recording repeats the input, whatever came of it.
+      return is_recorded ? "" : why_no_compaction(run, *compact, node);
+    }
+    // Without some of its steps, a schedule may give a node another directory than it had.
+    const bool is_wrong =
+        is_recorded && adds_wrong_directory(run.world, step.args<scenario::RequestArgs>().words());
+    return is_wrong ? "the node that is to be added has another directory" : "";
+  }
+};
+
+}  // namespace
+
+const System& full_system() {
+  static const FullSystem kSystem;
+  return kSystem;
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,80 @@
+#include "sim/systems/full/node/coverage.hpp"
+
+#include <bit>
+
+#include "sim/base/cues.hpp"
+#include "sim/base/frames_seen.hpp"
+#include "sim/systems/full/node/full_node.hpp"
+#include "sim/systems/full/node/node_flags.hpp"
+
+namespace snowflk::sim::hunt {
+namespace {
+
+// The causes of Signal::inputs. The cues come before them.
+constexpr std::size_t kFirstInput = 2048;
+constexpr std::size_t kFirstFrame = kFirstInput + 256;
+constexpr std::size_t kFirstDiskResult = kFirstFrame + 256;
+constexpr std::size_t kFirstCommand = kFirstDiskResult + 1024;
+
+std::size_t cause_of(const StepRecord& record) {
+  const auto of_disk = [](DiskActionKind action, bitcask::FileId file, bool failed) {
+    return kFirstDiskResult + static_cast<std::size_t>(action) * 64 +
+           static_cast<std::size_t>(file.kind) * 2 + (failed ? 1 : 0);
+  };
+  if (const auto kind = peek_kind(record.bytes)) {
+    const auto* frame = std::get_if<FrameDelivered>(&record.what);
+    if (frame != nullptr && !frame->damaged) return kFirstFrame + static_cast<std::size_t>(*kind);
+  }
+  if (const auto* done = std::get_if<DiskOpFinished>(&record.what)) {
+    return of_disk(done->action, done->file, done->refused);
+  }
+  if (const auto* read = std::get_if<ReadFinished>(&record.what)) {
+    return of_disk(DiskActionKind::read, read->file, read->failed);
+  }
+  return kFirstInput + record.what.index();
+}
+
+class FullCoverage final : public Coverage {
+ public:
+  void observe(const World& world, const StepRecord& record, Reached& reached,
+               Report& report) override {
+    const node::Node& node = full_node(world, record.node);
+    Flags& before = flags_[record.node.value - 1];
+    if (record.booted) before = flags_of(node);
+    const auto see = [&](std::size_t cause) {
+      reached.add(Signal::inputs, cause, before, report.states);
+    };
+    if (record.stepped || record.stopped) see(cause_of(record));
+    if (!record.stepped || record.stopped) return;
+    for_each_cue(record.node, node.phase(), node.raft(), *record.effects, see);
+    for (const node::Event& event : record.effects->events) {
+      const auto* applied = std::get_if<node::Applied>(std::get_if<node::NodeEvent>(&event));
+      if (applied == nullptr || node.raft() == nullptr || applied->index <= node.store().floor()) {
+        continue;
+      }
+      const Bytes command = node.store().payload(applied->index).value_or(Bytes{});
+      if (command.size() > 1) see(kFirstCommand + static_cast<std::size_t>(command[1]));  // its op
+    }
+    const Flags after = flags_of(node);
+    // A node that starts or ends changes most of its flags at once, and its cues say that.
+    const bool same_phase =
+        std::exchange(phases_[record.node.value - 1], node.phase()) == node.phase();
+    for (std::size_t word = 0; same_phase && word < kFlagWords; ++word) {
+      for (u64 bits = after[word] & ~before[word]; bits != 0; bits &= bits - 1) {
+        reached.add(Signal::changes, 64 * word + static_cast<std::size_t>(std::countr_zero(bits)),
+                    before, report.states);
+      }
+    }
+    before = after;
+  }
+
+ private:
+  std::array<Flags, kNodesMax> flags_{};  // after the last step of each node
+  std::array<node::Phase, kNodesMax> phases_{};
+};
+
+}  // namespace
+
+std::unique_ptr<Coverage> make_full_coverage() { return std::make_unique<FullCoverage>(); }
+
+}  // namespace snowflk::sim::hunt

@@ -1,0 +1,48 @@
+#include "sim/systems/full/node/full_node.hpp"
+
+#include <algorithm>
+
+#include "core/node/membership/member_directories.hpp"
+#include "sim/state/walk.hpp"
+
+namespace snowflk::sim {
+
+void FullNode::walk(state::Visitor& visitor) const { state::walk_node(visitor, node_); }
+
+void FullNode::on_events(World& /*world*/, Host& host, std::span<const node::Event> events) {
+  for (const node::Event& event : events) {
+    const auto* own = std::get_if<node::NodeEvent>(&event);
+    if (own == nullptr) continue;
+    // A node that waits with a reused directory counts as new: it will start in a term of which it
+    // has not heard.
+    const bool waits = std::holds_alternative<node::Waiting>(*own);
+    if (waits && node_.directories().is_reused()) host.forgot = true;
+    if (std::holds_alternative<node::Started>(*own)) host.note_start();
+  }
+}
+
+void FullNode::after_step(World& world, const node::Effects& /*effects*/) {
+  if (raft() != nullptr && world.membership().observe(*raft())) redirect_clients(world);
+}
+
+void FullNode::complete_view(StepView& view) const {
+  view.state = &node_;
+  if (!view.woken_in_vain || view.raft == nullptr) return;
+  // Each smaller merge that is tried after the disk has refused a larger one takes a file number.
+  view.task = node_.store().next_number();
+  // With small bounds, a snapshot and a merge take many steps to go through all keys.
+  const bitcask::Keydir& keydir = node_.replica().records().keydir();
+  const NodeBounds& bounds = options().bounds;
+  view.task_steps = 4 * (keydir.size() / bounds.moves_per_step_max +
+                         keydir.tables() / bounds.tables_per_step_max);
+}
+
+bool FullNode::takes_frame(NodeId from, Bytes frame) const {
+  // From protocol version 5 on, a sender first has to name its directory.
+  const u16 minor = std::min(wire::frame_minor(frame).value_or(0), options().version);
+  const bool must_introduce = options().introduces && minor >= wire::Directories::kSince;
+  if (must_introduce && node_.directories().shown_by(from) == 0) return false;
+  return !ignores(from);
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,77 @@
+// Our own node, with its storage engine on the simulated disk.
+#pragma once
+
+#include "core/node/node.hpp"
+#include "sim/story/actor.hpp"
+#include "sim/world/world.hpp"
+
+namespace snowflk::sim {
+
+class FullNode final : public SimNode {
+ public:
+  FullNode(const WorldOptions& world, NodeId id) : node_(node_options(world, id)) {}
+  [[nodiscard]] const node::Node& core() const { return node_; }
+
+  [[nodiscard]] std::unique_ptr<SimNode> clone() const override {
+    return std::make_unique<FullNode>(*this);
+  }
+  void walk(state::Visitor& visitor) const override;
+  // boot.cpp
+  void prepare_disk(Disk& disk, const WorldOptions& world) const override;
+  void boot(Host& at, const Surroundings& world, BootBuffers& found) override;
+
+  void step(const node::Now& now, const node::Input& input, node::Effects& effects) override {
+    node_.step(now, input, effects);
+  }
+  void on_events(World& world, Host& host, std::span<const node::Event> events) override;
+  void after_step(World& world, const node::Effects& effects) override;
+  void complete_view(StepView& view) const override;
+  [[nodiscard]] bool forge(Impossible kind, NodeId from, Bytes sent,
+                           std::vector<std::byte>& frame) const override {
+    return write_impossible(kind, node_, from, sent, frame);
+  }
+  [[nodiscard]] std::optional<bitcask::RecordLocation> locate(LogIndex index) const override {
+    return node_.store().record_location(index, 0, 1);
+  }
+
+  [[nodiscard]] const node::Options& options() const override { return node_.options(); }
+  [[nodiscard]] node::Phase phase() const override { return node_.phase(); }
+  [[nodiscard]] const raft::Raft* raft() const override { return node_.raft(); }
+  [[nodiscard]] LogIndex applied_index() const override { return node_.applied_index(); }
+  [[nodiscard]] LogIndex durable_index() const override { return node_.durable_index(); }
+  [[nodiscard]] u64 state_digest() const override { return node_.state_digest(); }
+  [[nodiscard]] const AnyMachine* typed_state() const override {
+    return node_.replica().machine().typed();
+  }
+  [[nodiscard]] bool takes_frame(NodeId from, Bytes frame) const override;
+  [[nodiscard]] bool yields_between_tasks() const override { return true; }
+
+  // description.cpp
+  [[nodiscard]] NodeActivity activity() const override;
+  [[nodiscard]] NodeStatus status() const override;
+  void describe_role(story::Actor& actor) const override;
+  [[nodiscard]] std::vector<PrintableKey> keys(const Disk& disk, u32 most) const override;
+  [[nodiscard]] std::optional<std::optional<std::string>> value_of(
+      const Disk& disk, std::string_view key) const override;
+  [[nodiscard]] std::vector<std::byte> command_at(const Disk& disk, LogIndex index) const override;
+  [[nodiscard]] bool ignores(NodeId peer) const override;
+
+ private:
+  node::Node node_;
+};
+
+// The node as it is, or last was. REQUIRES: the world has full nodes.
+inline const node::Node& full_node(const Host& host) { return host.node->as<FullNode>().core(); }
+inline node::Node& full_node(Host& host) {
+  return const_cast<node::Node&>(full_node(std::as_const(host)));
+}
+inline const node::Node& full_node(const World& world, NodeId id) {
+  return full_node(world.host(id));
+}
+
+// The live view of a real cluster also uses these two.
+NodeStatus status_of(const node::Node& node);
+/// REQUIRES: its process runs, and it does not refuse.
+story::Standing standing_of(const node::Node& node);
+
+}  // namespace snowflk::sim

@@ -1,0 +1,238 @@
+#include "sim/systems/full/node/journal_replay.hpp"
+
+#include <set>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "sim/base/text/command_text.hpp"
+#include "sim/journal/journal.hpp"
+#include "sim/journal/node_state.hpp"
+#include "sim/systems/full/node/full_node.hpp"
+#include "sim/world/effects_digest.hpp"
+#include "sim/world/world.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+/// The nodes that the journal shows, ascending. Members may have come since the founders.
+std::vector<NodeId> nodes_in(const journal::Recording& journal) {
+  const node::Options& options = journal.head().options;
+  std::set<NodeId> nodes{options.voters.begin(), options.voters.end()};
+  nodes.insert(options.self);
+  std::vector<bitcask::FoundFile> files;
+  for (u64 number = 0; number < journal.steps(); ++number) {
+    std::visit(
+        Overloaded{[&](const node::FrameReceived& it) { nodes.insert(it.from); },
+                   [&](const node::PeerUp& it) { nodes.insert(it.peer); },
+                   [&](const node::PeerDown& it) { nodes.insert(it.peer); }, [](const auto&) {}},
+        journal.step(number, files).input);
+  }
+  return {nodes.begin(), nodes.end()};
+}
+
+/// Options of a world whose nodes are like this one.
+WorldOptions options_like(const node::Options& node, u32 hosts) {
+  WorldOptions options;
+  options.type = node.type;
+  options.nodes = hosts;
+  options.chaos = Duration{0};
+  options.workload.clients = options.workload.operations = 0;
+  options.node.election_timeout_min = node.election_timeout_min;
+  options.node.election_timeout_max = node.election_timeout_max;
+  options.node.heartbeat_interval = node.heartbeat_interval;
+  options.node.park_timeout = node.park_timeout;
+  options.node.request_timeout = node.request_timeout;
+  options.node.segment_bytes = node.segment_bytes;
+  options.node.batch_bytes_max = node.batch_bytes_max;
+  options.node.value_cache_bytes = node.value_cache_bytes;
+  options.node.minor = std::clamp<u32>(node.version, kOldestMinor, wire::kFrameMinor);
+  options.node.compacts = node.compacts;
+  options.node.repairs = node.repairs;
+  options.node.reserves = node.reserves;
+  options.node.copies_hints = node.copies_hints;
+  options.node.records_log_end = node.records_log_end;
+  options.node.agrees_on_time = node.agrees_on_time;
+  options.node.scrub_interval = node.scrub_interval;
+  return options;
+}
+
+/// What the input is in the simulator's words. A start and a request need more than the input.
+Happening happening_of(const node::Input& input) {
+  return std::visit(
+      Overloaded{
+          [](const node::Booted&) -> Happening { return NodeBooted{}; },
+          [](const node::DeadlinePassed&) -> Happening { return DeadlineReached{}; },
+          [](const node::FrameReceived& frame) -> Happening {
+            const auto size = static_cast<u32>(frame.frame.size());
+            return FrameDelivered{
+                .from = frame.from, .channel = node::Channel::stream, .size = size};
+          },
+          [](const node::PeerUp& up) -> Happening {
+            return StreamUp{.peer = up.peer, .epoch = up.epoch};
+          },
+          [](const node::PeerDown& down) -> Happening {
+            return StreamDown{.peer = down.peer, .epoch = down.epoch};
+          },
+          [](const node::ClientRequest&) -> Happening { return RequestArrived{}; },
+          [](const node::ClientGone& gone) -> Happening {
+            return ClientLeft{.client = static_cast<u32>(gone.client.value)};
+          },
+          [](const node::DiskDone& done) -> Happening {
+            return DiskOpFinished{.lane = done.lane, .sequence = done.up_to, .file = {}};
+          },
+          [](const node::DiskRefused& refused) -> Happening {
+            return DiskOpFinished{.lane = refused.lane,
+                                  .sequence = refused.sequence,
+                                  .file = {},
+                                  .refused = true,
+                                  .error = refused.error};
+          },
+          [](const node::ReadDone& read) -> Happening {
+            return ReadFinished{.file = {}, .failed = !read.bytes.has_value()};
+          },
+          [](const node::Stop&) -> Happening { return InputGiven{.input = ScriptedInput::stop}; },
+          [](const node::Compact&) -> Happening {
+            return InputGiven{.input = ScriptedInput::compact};
+          },
+          [](const node::Campaign&) -> Happening {
+            return InputGiven{.input = ScriptedInput::campaign};
+          },
+      },
+      input);
+}
+
+/// A client has its answer.
+bool on_recorded_reply(const World& world, const Pending& pending, StepRecord& record) {
+  const OperationId operation{static_cast<u32>(pending.argument)};
+  const Operation& ended = world.clients().history().operation(operation);
+  record.node = {};
+  record.what = Returned{
+      .client = static_cast<u32>(ended.process), .operation = operation, .outcome = ended.outcome};
+  return true;
+}
+
+class JournalReplay {
+ public:
+  /// Puts the recorded node into `world`, in place of all events. False: its state is corrupt.
+  bool begin(World& world, std::shared_ptr<const journal::Recording> journal);
+  /// As Replay::step.
+  bool operator()(World& world, const Pending& pending, StepRecord& record);
+
+ private:
+  void expect_step(World& world, u64 number) const;
+
+  std::shared_ptr<const journal::Recording> journal_;
+  Digest repeated_;                        // of all effects since the journal's beginning
+  std::vector<bitcask::FoundFile> files_;  // of the latest step
+};
+
+}  // namespace
+
+std::expected<World, std::string> replay_world(std::shared_ptr<const journal::Recording> journal) {
+  const node::Options& options = journal->head().options;
+  if (auto why = node::invalid(options)) return std::unexpected{"its node's options: " + *why};
+  std::vector<NodeId> nodes = nodes_in(*journal);
+  const bool all_fit = nodes.back().value <= kNodesMax;
+  const WorldOptions around = options_like(options, all_fit ? nodes.back().value : 1);
+  if (auto why = invalid(around)) return std::unexpected{"its node's options: " + *why};
+  World world{around};
+  if (!all_fit) {
+    world.host(NodeId{1}).id = options.self;
+    world.replay().numbers = std::move(nodes);
+  }
+  JournalReplay replay;
+  if (!replay.begin(world, std::move(journal))) {
+    return std::unexpected{"its state is damaged"};
+  }
+  world.replay().step = std::move(replay);
+  return world;
+}
+
+bool JournalReplay::begin(World& world, std::shared_ptr<const journal::Recording> journal) {
+  const node::Options& options = journal->head().options;
+  world.schedule() = Schedule{world.options().seed};
+  journal_ = std::move(journal);
+  Host& at = world.host(options.self);
+  full_node(at) = node::Node{options};
+  if (const Bytes state = journal_->state(); !state.empty()) {
+    if (!journal::load(state, full_node(at))) return false;
+    at.running = at.has_started = true;
+    at.starts = 1;
+  }
+  if (journal_->steps() == 0) return true;
+  const journal::Step first = journal_->step(0, files_);
+  at.clock = Clock{first.now.monotonic, 0, Duration{0}};
+  expect_step(world, 0);
+  return true;
+}
+
+/// The step with this number comes at its time.
+void JournalReplay::expect_step(World& world, u64 number) const {
+  if (number >= journal_->steps()) return;
+  const NodeId node = journal_->head().options.self;
+  std::vector<bitcask::FoundFile> files;
+  const Instant at = journal_->step(number, files).now.monotonic;
+  const VirtualTime when = world.host(node).clock.when(at, world.now());
+  world.schedule().push(Pending{.at = when,
+                                .cause = {},
+                                .argument = number,
+                                .node = node.value,
+                                .kind = EventKind::recorded});
+}
+
+bool JournalReplay::operator()(World& world, const Pending& pending, StepRecord& record) {
+  node::Effects& effects = world.buffers().effects;
+  if (pending.node == 0) return on_recorded_reply(world, pending, record);
+  const journal::Step step = journal_->step(pending.argument, files_);
+  Host& at = world.host(record.node);
+  if (at.node->phase() == node::Phase::stopped) return false;
+  if (step.before != journal::short_digest(repeated_)) {
+    world.report(
+        Violation{.property = "journal",
+                  .kind = ViolationKind::safety,
+                  .sentence = fmt::format(
+                      "at or before input {}, the effects of node {} differ from the recorded ones",
+                      pending.argument, at.id.value)});
+  }
+  record.what = happening_of(step.input);
+  if (std::holds_alternative<node::Booted>(step.input)) {
+    at.starts += 1;
+    at.running = at.has_started = record.booted = true;
+    record.what = NodeBooted{.start = at.starts};
+  } else if (const auto* frame = std::get_if<node::FrameReceived>(&step.input)) {
+    record.bytes = frame->frame;
+    std::get<FrameDelivered>(record.what).is_taken =
+        at.node->phase() == node::Phase::running && at.node->takes_frame(frame->from, frame->frame);
+  } else if (const auto* read = std::get_if<node::ReadDone>(&step.input)) {
+    if (read->bytes) record.brought = read->bytes->size();
+  } else if (const auto* request = std::get_if<node::ClientRequest>(&step.input)) {
+    const u64 client = request->client.value;
+    const OperationId operation = world.clients().note_request(
+        client, request->request.value, phrase_payload(world.options().type, request->command),
+        world.now());
+    record.what = RequestArrived{
+        .client = static_cast<u32>(client), .operation = operation, .connection = client};
+  }
+  record.stepped = true;
+  at.node->step(step.now, step.input, effects);
+  add_effects(repeated_, effects);
+  at.deadline = effects.deadline;
+  if (!effects.halt.empty()) {
+    at.running = false;
+    record.stopped = true;
+  }
+  for (const node::Reply& reply : effects.replies) {
+    const auto returned = world.clients().note_reply(reply.client.value, reply.request.value,
+                                                     reply.reply, world.now());
+    if (!returned) continue;
+    world.schedule().push_first(Pending{.at = world.now(),
+                                        .cause = world.current(),
+                                        .argument = returned->operation.value,
+                                        .kind = EventKind::recorded});
+  }
+  expect_step(world, pending.argument + 1);
+  return true;
+}
+
+}  // namespace snowflk::sim

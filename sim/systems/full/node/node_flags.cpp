@@ -1,0 +1,103 @@
+#include "sim/systems/full/node/node_flags.hpp"
+
+#include "core/node/parts.hpp"
+#include "sim/state/walk.hpp"
+
+namespace snowflk::sim::hunt {
+namespace {
+
+/// These only hold data, or copies of what other parts show.
+template <class T>
+constexpr bool kIsData =
+    std::is_same_v<T, Prng> || std::is_same_v<T, std::vector<std::byte>> ||
+    std::is_same_v<T, bitcask::DiskRead> || std::is_same_v<T, bitcask::FileId> ||
+    std::is_same_v<T, bitcask::SegmentHeader> || std::is_same_v<T, bitcask::Manifest> ||
+    std::is_same_v<T, bitcask::Recovery> || std::is_same_v<T, bitcask::Meta> ||
+    std::is_same_v<T, bitcask::RecordLocation> || std::is_same_v<T, bitcask::Survey>;
+
+template <class Enum>
+constexpr u32 kLastOf = [] {
+  constexpr u32 kMost = 7;
+  if constexpr (NamedEnum<Enum>) {
+    u32 last = kMost;
+    while (last > 1 && !is_named(static_cast<Enum>(last))) --last;
+    return last;
+  }
+  return kMost;
+}();
+
+/// All of it is inlined, so the place of each bit is a constant.
+class FlagWriter {
+ public:
+  void add(bool is_set) {
+    SNOWFLK_ASSERT(at_ < kFlagCount);
+    flags_[at_ / 64] |= u64{is_set} << (at_ % 64);
+    at_ += 1;
+  }
+
+  template <class T>
+  void show(const T& value) {
+    if constexpr (kIsData<T>) {
+      return;
+    } else if constexpr (std::is_same_v<T, Instant>) {
+      add(value != kNever && value > Instant{});
+    } else if constexpr (std::is_enum_v<T>) {
+      const u32 at = at_ + std::min(static_cast<u32>(value), kLastOf<T>);
+      at_ += kLastOf<T> + 1;
+      SNOWFLK_ASSERT(at_ < kFlagCount);
+      flags_[at / 64] |= u64{1} << (at % 64);
+    } else if constexpr (state::Number<T>) {
+      add(value != T{});
+    } else if constexpr (requires { value.has_value(); }) {
+      add(value.has_value());
+    } else if constexpr (std::is_same_v<T, bitcask::Keydir>) {
+      add(value.size() > 0);
+      add(value.tables() > 1);
+    } else if constexpr (StateAccess::kHasList<T>) {
+      StateAccess::visit(value, [&]<class... Members>(const Members&... members) {
+        static constexpr const auto& kList = StateAccess::kList<T, sizeof...(Members)>;
+        [&]<std::size_t... kAt>(std::index_sequence<kAt...>) {
+          (this->show_if<kList[kAt].is_state>(members), ...);
+        }(std::index_sequence_for<Members...>{});
+      });
+    } else if constexpr (requires { value.size(); }) {
+      add(value.size() != 0);  // NOLINT(readability-container-size-empty): not all have empty().
+    }
+  }
+  [[nodiscard]] const Flags& flags() const { return flags_; }
+
+ private:
+  template <bool kIsState, class T>
+  void show_if(const T& value) {
+    if constexpr (kIsState) show(value);
+  }
+
+  Flags flags_{};
+  u32 at_ = 0;
+};
+
+}  // namespace
+
+[[gnu::flatten]] Flags flags_of(const node::Node& node) {
+  FlagWriter writer;
+  writer.show(node.parts());
+  const raft::Raft* raft = node.raft();
+  if (raft == nullptr) return writer.flags();
+  writer.show(*raft);
+  const std::array places{node.store().snapshot(), raft->configuration_index(),
+                          node.applied_index(),    raft->commit_index(),
+                          node.durable_index(),    raft->log().last_index()};
+  for (std::size_t one = 0; one < places.size(); ++one) {
+    for (std::size_t other = 0; other < one; ++other) {
+      writer.add(places[other] < places[one]);
+      writer.add(places[other] > places[one]);
+    }
+  }
+  writer.add(raft->configuration().is_joint());
+  writer.add(!raft->configuration().votes(raft->options().self));
+  writer.add(raft->configuration().is_only_voter(raft->options().self));
+  writer.add(raft->log().configurations().size() > 1);
+  return writer.flags();
+}
+
+}  // namespace snowflk::sim::hunt

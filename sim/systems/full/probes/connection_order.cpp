@@ -1,0 +1,214 @@
+#include "sim/systems/full/probes/connection_order.hpp"
+
+#include <deque>
+
+#include <fmt/format.h>
+
+#include "core/kv/command.hpp"
+#include "core/kv/connection.hpp"
+#include "sim/history/model.hpp"
+#include "sim/systems/full/probes/watched_world.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+constexpr const char* kCountedKey = "counted";
+
+/// The number at the end of a reply in RESP2; 0 for nil.
+i64 last_number(std::string_view reply) {
+  reply.remove_suffix(2);
+  return parse_integer(reply.substr(reply.find_last_of("\n:") + 1)).value_or(0);
+}
+
+/// A flush of another client that may still take effect would reset the count.
+bool may_flush(const History& history) {
+  return std::ranges::any_of(history.operations(), [&](const Operation& operation) {
+    for (u32 at = 0; operation.outcome != Outcome::ok && at < operation.word_count; ++at) {
+      if (kv::is_word(as_bytes(history.word(operation, at).substr(0, 5)), "flush")) return true;
+    }
+    return false;
+  });
+}
+
+/// What the connections of a trial share.
+struct Counting {
+  WatchedWorld trial;
+  std::set<i64> counts{};  // that a transaction has written
+  u64 writers = 0;         // the transactions that may have written
+  std::string flaw{};
+};
+
+class CountingConnection {
+ public:
+  CountingConnection(Counting& shared, NodeId node) : shared_(shared), node_(node) {}
+
+  void go_on() {
+    const History& history = shared_.trial.world().history();
+    while (!in_core_.empty()) {
+      const Operation& operation = history.operation(in_core_.front().second);
+      if (operation.outcome == Outcome::pending) break;
+      take_reply(in_core_.front().first,
+                 operation.outcome == Outcome::ok ? history.reply(operation) : "");
+      in_core_.pop_front();
+    }
+    if (in_core_.empty() && pipeline_.empty()) write_pipeline();
+    for (; !pipeline_.empty(); pipeline_.pop_front()) {
+      const kv::CommandSpec& spec = *kv::command_table().find(as_bytes(pipeline_.front()[0]));
+      const std::string_view last = in_core_.empty() ? "" : in_core_.back().first;
+      if (!last.empty() && !multi_.queues(spec) && !kv::may_follow(last, last != "exec", spec)) {
+        return;
+      }
+      carry_out(spec, pipeline_.front());
+    }
+  }
+
+ private:
+  using Words = std::vector<std::string>;
+
+  void write_pipeline() {
+    if (std::exchange(watches_, false) && seen_) {
+      tried_ = *seen_ + 1;
+      pipeline_ = {{"multi"},
+                   {"set", kCountedKey, std::to_string(tried_)},
+                   {"exec"},
+                   {"get", kCountedKey},
+                   {"wait"}};
+      return;
+    }
+    watches_ = true;
+    multi_ = {};
+    exec_words_ = {"snowflk.exec"};
+    pipeline_ = {{"watch", kCountedKey}, {"get", kCountedKey}};
+  }
+
+  void carry_out(const kv::CommandSpec& spec, const Words& words) {
+    std::vector<Bytes> args;
+    for (const std::string& word : words) args.push_back(as_bytes(word));
+    std::vector<std::byte> command;
+    if (multi_.queues(spec)) {
+      const bool is_valid = multi_.queue(args).has_value();
+      SNOWFLK_ASSERT(is_valid);
+      exec_words_.push_back(std::to_string(words.size()));
+      exec_words_.insert(exec_words_.end(), words.begin(), words.end());
+    } else if (spec.name == "multi") {
+      multi_.is_open = true;
+    } else if (spec.name == "watch") {
+      const bool is_valid = multi_.watch(std::span{args}.subspan(1), command).has_value();
+      SNOWFLK_ASSERT(is_valid);
+      send(spec, {"snowflk.watch", words[1]}, command);
+    } else if (spec.name == "exec") {
+      multi_.encoder.finish(kv::Op::exec, command);
+      if (std::exchange(multi_, {}).lacks_watch) return;
+      shared_.writers += 1;
+      send(spec, exec_words_, command);
+    } else if (spec.name == "wait") {
+      judge_wait();
+    } else {
+      const bool is_valid = kv::encode_command(args, command).has_value();
+      SNOWFLK_ASSERT(is_valid);
+      send(spec, words, command);
+    }
+  }
+
+  /// Simulated clients send words. They must stand for the bytes that a server would send.
+  void send(const kv::CommandSpec& spec, const Words& words,
+            const std::vector<std::byte>& command) {
+    const std::vector<std::string_view> views{words.begin(), words.end()};
+    std::vector<std::byte> meant;
+    const bool is_valid = kv::encode_command(views, meant).has_value();
+    SNOWFLK_ASSERT(is_valid);
+    if (meant != command) {
+      fail(fmt::format("sends other bytes for {} than its client meant", spec.name));
+    }
+    sent_ = shared_.trial.controls().propose(node_, views, seconds(1), sent_);
+    in_core_.emplace_back(spec.name, *sent_);
+  }
+
+  /// `reply`: empty if the request has failed.
+  void take_reply(std::string_view name, std::string_view reply) {
+    if (name == "watch") {
+      const std::vector<i64> tokens =
+          reply.starts_with("*1") ? std::vector{last_number(reply)} : std::vector<i64>{};
+      if (!multi_.take_tokens(tokens)) return;
+      exec_words_.insert(exec_words_.end(),
+                         {"3", "UNCHANGED", kCountedKey, std::to_string(tokens[0])});
+    } else if (name == "get") {
+      seen_ = reply.starts_with('$') ? std::optional{last_number(reply)} : std::nullopt;
+      if (seen_ && *seen_ < written_) fail("does not read its own write");
+    } else if (reply.starts_with("*1")) {
+      shared_.trial.judged().note("connection_order");
+      written_ = tried_;
+      if (!shared_.counts.insert(written_).second) fail("overwrites an update in spite of WATCH");
+    } else if (reply.ends_with("-1\r\n")) {
+      constexpr u64 kByChance = 2;  // Another key may share the slot of this one.
+      if (++aborts_ > --shared_.writers + kByChance) fail("is aborted though nobody else writes");
+    }
+  }
+
+  void judge_wait() {
+    const World& world = shared_.trial.world();
+    const raft::Raft* raft = world.is_up(node_) ? world.host(node_).node->raft() : nullptr;
+    if (raft == nullptr || raft->configuration_index() != LogIndex{}) return;
+    const LogIndex index = raft->commit_index();
+    std::vector<LogIndex> matches;
+    u64 holders = 0;  // A node that is down or was damaged may have had the entry.
+    for (const NodeId id : raft->configuration().ids()) {
+      if (id == node_) continue;
+      if (raft->role() == raft::Role::leader) matches.push_back(raft->progress(id).match_index);
+      const Host& host = world.host(id);
+      if (host.node->raft() == nullptr || host.disk.was_harmed() ||
+          host.node->durable_index() >= index) {
+        holders += 1;
+      }
+    }
+    if (kv::followers_with(index, raft::majority(raft->configuration().ids().size()), matches) >
+        holders) {
+      fail("counts too many followers for WAIT");
+    }
+  }
+
+  void fail(const std::string& what) {
+    shared_.flaw = fmt::format("a connection to node {} {}", node_.value, what);
+  }
+
+  Counting& shared_;
+  NodeId node_;
+  kv::Multi multi_;
+  Words exec_words_;
+  std::deque<Words> pipeline_;
+  std::deque<std::pair<std::string_view, OperationId>> in_core_;
+  std::optional<OperationId> sent_;
+  bool watches_ = false;     // The last pipeline was the first of the two.
+  std::optional<i64> seen_;  // by the last GET
+  u64 aborts_ = 0;
+  i64 tried_ = 0;
+  i64 written_ = 0;
+};
+
+}  // namespace
+
+Finding judge_connections(const World& world, Checks& checks) {
+  constexpr u64 kEventsMax = 1'000;
+  constexpr Duration kLengthMax = seconds(3600);
+  constexpr std::size_t kConnections = 4;
+  if (may_flush(world.history())) {
+    return checks.judged().skip("connection_order", SkipReason::other_faults);
+  }
+  Counting shared{.trial = {world, checks}};
+  shared.trial.end_workload();
+  const std::vector<NodeId> members = world.member_ids();
+  std::deque<CountingConnection> connections;
+  for (std::size_t at = 0; at < kConnections; ++at) {
+    connections.emplace_back(shared, members[at % members.size()]);
+  }
+  for (u64 events = 0; events < kEventsMax && shared.flaw.empty(); ++events) {
+    for (CountingConnection& connection : connections) connection.go_on();
+    if (!shared.trial.step(world.now() + kLengthMax)) break;
+  }
+  checks.judged().skip("connection_order", SkipReason::no_answer);
+  if (shared.flaw.empty()) return shared.trial.violation();
+  return Violation{
+      .property = "connection_order", .kind = ViolationKind::safety, .sentence = shared.flaw};
+}
+
+}  // namespace snowflk::sim

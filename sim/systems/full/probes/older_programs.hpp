@@ -1,0 +1,10 @@
+// Older versions must refuse each directory: they would skip the newer commands in its log.
+#pragma once
+
+#include "sim/systems/full/probes/rest_trial.hpp"
+
+namespace snowflk::sim {
+
+void keeps_older_programs_out(RestTrial& trial);
+
+}  // namespace snowflk::sim

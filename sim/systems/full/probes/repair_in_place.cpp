@@ -1,0 +1,118 @@
+#include "sim/systems/full/probes/repair_in_place.hpp"
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "sim/systems/full/faults/tampering.hpp"
+#include "sim/systems/full/node/full_node.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+constexpr Duration kRepairMax = seconds(10);
+
+/// A byte on a disk, of which some peer has a copy.
+struct Target {
+  bitcask::FileId file;
+  u64 offset = 0;
+  std::string key;  // of a value; empty: the byte is one of an entry
+};
+
+/// A byte of one of the last entries, which all nodes have in their logs.
+std::optional<Target> in_entry(const World& world, NodeId id, Prng& prng) {
+  const bitcask::Store& store = full_node(world, id).store();
+  const u64 last = store.last_index().value;
+  const LogIndex index{last - prng.below(std::min<u64>(last, 32))};
+  const auto has_it = [&](NodeId any) { return index > full_node(world, any).store().floor(); };
+  if (!std::ranges::all_of(world.member_ids(), has_it)) return std::nullopt;
+  const u64 size = full_node(world, id).raft()->log().entry(index).size;
+  if (size == 0) return std::nullopt;
+  const bitcask::RecordLocation place = store.record_location(index, 0, 1);
+  return Target{bitcask::data_file(place.segment), place.offset + prng.below(size), {}};
+}
+
+/// A byte of a live value that has left the log.
+std::optional<Target> in_value(const World& world, NodeId id, Prng& prng) {
+  const bitcask::Store& store = full_node(world, id).store();
+  const auto is_in_log = [&](u64 segment) {
+    return std::ranges::any_of(store.manifest().segments, [&](const auto& row) {
+      return row.segment == segment && !row.compacted;
+    });
+  };
+  std::vector<bitcask::RecordLocation> places;
+  full_node(world, id).replica().records().keydir().for_each([&](Bytes, u64 slot) {
+    if (!bitcask::Records::is_placed(slot) || slot == bitcask::kDamageMark.pack()) return;
+    const auto place = bitcask::RecordLocation::unpack(slot);
+    if (!is_in_log(place.segment)) places.push_back(place);
+  });
+  if (places.empty()) return std::nullopt;
+  const bitcask::RecordLocation place = places[prng.below(places.size())];
+  const bitcask::FileId file = bitcask::data_file(place.segment);
+  std::vector<std::byte> bytes(place.length);
+  bytes.resize(world.host(id).disk.peek(file, place.offset, bytes));
+  const auto record = store.check_record(place, bytes);
+  if (!record || record->value.empty() || record->key.empty()) return std::nullopt;
+  const auto within = static_cast<u64>(record->value.data() - bytes.data());
+  return Target{file, place.offset + within + prng.below(record->value.size()),
+                std::string{as_text(record->key)}};
+}
+
+Finding judge(WatchedWorld trial, NodeId id, const Target& target) {
+  const World& world = trial.world();
+  const auto stored = [&] {
+    std::byte byte{};
+    return world.host(id).disk.peek(target.file, target.offset, {&byte, 1}) == 1
+               ? std::optional{byte}
+               : std::nullopt;
+  };
+  const auto runs = [&] { return world.is_up(id) && full_node(world, id).raft() != nullptr; };
+  const auto right = stored();
+  trial.controls().crash(id, CrashKind::process);
+  trial.wait(seconds(1), [&] { return !world.is_up(id); });
+  if (!trial.controls().rot_byte(id, target.file, target.offset)) return std::nullopt;
+  trial.controls().restart(id);
+  trial.wait(kRepairMax, [&] { return trial.found_damage() || runs(); });
+  if (!target.key.empty() && !trial.found_damage()) {
+    const std::vector<std::string_view> read{"GET", target.key};
+    trial.controls().propose(id, read, kRepairMax);
+    trial.wait(seconds(1), [&] { return trial.found_damage(); });
+  }
+  if (!trial.found_damage()) return trial.violation();  // The node did not need that byte.
+  trial.judged().note("repair_in_place");
+  const bool is_repaired =
+      trial.wait(kRepairMax, [&] { return stored() == right; }) && trial.wait(kRepairMax, runs);
+  if (is_repaired || trial.violation()) return trial.violation();
+  return Violation{
+      .property = "repair_in_place",
+      .kind = ViolationKind::liveness,
+      .sentence = fmt::format("n{} does not repair a flipped bit of {} at byte {} of {}, though "
+                              "its peers have a copy",
+                              id.value, target.key.empty() ? "an entry" : "a value", target.offset,
+                              file_name(target.file))};
+}
+
+}  // namespace
+
+Finding judge_repair_in_place(const WatchedWorld& trial) {
+  const World& world = trial.world();
+  const bool all_are_fit = std::ranges::all_of(world.member_ids(), [&](NodeId id) {
+    const node::Node& node = full_node(world, id);
+    return node.options().repairs && !node.is_full() && world.host(id).disk.damages().empty();
+  });
+  if (!all_are_fit) return trial.judged().skip("repair_in_place", SkipReason::damaged_disk);
+  if (any_has_diverged(world)) return trial.judged().skip("repair_in_place", SkipReason::tampered);
+  // The seed chooses one byte of a follower, because a repair costs two starts.
+  Prng prng{world.options().seed, 0, 0};
+  const NodeId id = world.membership().after(world.leader());
+  if (world.member_ids().size() < 3 || !world.members().can_spare(id)) {
+    return trial.judged().skip("repair_in_place", SkipReason::too_few_members);
+  }
+  auto target = prng.chance({1, 2}) ? in_value(world, id, prng) : std::nullopt;
+  if (!target) target = in_entry(world, id, prng);
+  return target ? judge(trial, id, *target) : std::nullopt;
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,82 @@
+#include "sim/systems/full/probes/restart.hpp"
+
+#include <fmt/format.h>
+
+#include "sim/systems/full/faults/tampering.hpp"
+#include "sim/systems/full/node/full_node.hpp"
+#include "sim/systems/full/node/knowledge.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+Violation knows_otherwise(std::string sentence) {
+  return {
+      .property = "same_knowledge", .kind = ViolationKind::safety, .sentence = std::move(sentence)};
+}
+
+Finding compare_with_first(const World& world, NodeId id) {
+  const NodeId first_id = world.members().ids().front();
+  const node::Node& first = full_node(world, first_id);
+  const node::Node& other = full_node(world, id);
+  if (first.applied_index() != other.applied_index() || any_has_diverged(world)) {
+    return std::nullopt;
+  }
+  const auto difference =
+      state::first_difference(state::shared_knowledge(first), state::shared_knowledge(other));
+  if (!difference) return std::nullopt;
+  return knows_otherwise(fmt::format("at rest, {} is {} on n{}, but {} on n{}", difference->part,
+                                     difference->a, first_id.value, difference->b, id.value));
+}
+
+}  // namespace
+
+Finding judge_restart(const WatchedWorld& trial) {
+  const World& world = trial.world();
+  for (const NodeId id : world.member_ids()) {
+    if (Finding finding = compare_with_first(world, id)) return finding;
+  }
+  // The seed chooses the node, because a start costs as much as the node has stored.
+  const NodeId id = world.members().ids()[world.options().seed % world.members().ids().size()];
+  if (!world.host(id).disk.damages().empty()) {
+    return trial.judged().skip("same_knowledge", SkipReason::damaged_disk);
+  }
+  if (any_has_diverged(world)) return trial.judged().skip("same_knowledge", SkipReason::tampered);
+  trial.judged().note("same_knowledge");
+  const std::string before = state::own_knowledge(full_node(world, id));
+  const std::string shared_before = state::shared_knowledge(full_node(world, id));
+  const LogIndex applied = full_node(world, id).applied_index();
+
+  // The others do not hear of the restart, so they cannot teach the node what it has lost.
+  WatchedWorld alone = trial;
+  alone.controls().isolate(id);
+  alone.controls().crash(id, CrashKind::machine);
+  alone.wait(seconds(1), [&] { return !alone.world().is_up(id); });
+  alone.controls().restart(id);
+  std::optional<LogIndex> started_from;  // The node may take another snapshot while it applies.
+  const bool is_back = alone.wait(seconds(1), [&] {
+    const node::Node& node = full_node(alone.world(), id);
+    if (!alone.world().is_up(id) || node.raft() == nullptr) return false;
+    if (!started_from) started_from = node.store().snapshot();
+    return node.applied_index() >= node.raft()->commit_index();
+  });
+  alone.look();
+  if (alone.violation()) return alone.violation();
+  if (!is_back) {
+    return knows_otherwise(fmt::format("n{} does not start after a power cut at rest", id.value));
+  }
+  if (const LogIndex snapshot = full_node(world, id).store().snapshot(); started_from != snapshot) {
+    return knows_otherwise(
+        fmt::format("n{} had a snapshot up to entry {} at rest, but starts from entry {}", id.value,
+                    snapshot.value, started_from.value_or(LogIndex{}).value));
+  }
+  const node::Node& node = full_node(alone.world(), id);
+  auto difference = state::first_difference(before, state::own_knowledge(node));
+  if (!difference && node.applied_index() == applied) {
+    difference = state::first_difference(shared_before, state::shared_knowledge(node));
+  }
+  if (!difference) return std::nullopt;
+  return knows_otherwise(fmt::format("{} of n{} was {} at rest, and is {} after a power cut",
+                                     difference->part, id.value, difference->a, difference->b));
+}
+
+}  // namespace snowflk::sim

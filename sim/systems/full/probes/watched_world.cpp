@@ -1,0 +1,40 @@
+#include "sim/systems/full/probes/watched_world.hpp"
+
+#include "sim/base/frames_seen.hpp"
+
+namespace snowflk::sim {
+
+bool WatchedWorld::step(VirtualTime end) {
+  if (violation()) return false;
+  const auto record = world_.step(end);
+  if (!record || !record->stepped) return record.has_value();
+  judged().add_work(work_of(*record->effects));
+  const StepView view = checks_->observe(world_, *record);
+  if (violation()) keep_copy(*violation());
+  if (peek_kind(view.heard) == wire::kKindOf<raft::TimeoutNow>) timeouts_now_ += 1;
+  const auto note = [&] { found_damage_ |= !world_.host(view.node).disk.damages().empty(); };
+  for_each_event(view,
+                 Overloaded{[&](const node::Refusing&) { note(); },
+                            [&](const node::SnapshotDamaged&) { note(); }, [](const auto&) {}});
+  return true;
+}
+
+void WatchedWorld::keep_copy(const Violation& violation) const {
+  of_run_->failed_copy() = {std::make_shared<World>(world_), violation.sentence};
+}
+
+void WatchedWorld::run_for(Duration span) {
+  const VirtualTime end = world_.now() + span;
+  while (step(end)) {
+  }
+}
+
+std::string WatchedWorld::reply_to(NodeId node, const std::vector<std::string_view>& words) {
+  const History& history = world().history();
+  const Duration timeout = world().options().node.request_timeout;
+  const OperationId id = controls().propose(node, words, timeout);
+  wait(timeout, [&] { return history.operation(id).outcome != Outcome::pending; });
+  return std::string{history.reply(history.operation(id))};
+}
+
+}  // namespace snowflk::sim

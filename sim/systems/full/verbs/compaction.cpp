@@ -1,0 +1,48 @@
+#include "sim/systems/full/verbs/compaction.hpp"
+
+#include "sim/scenario/verbs/verbs.hpp"
+#include "sim/systems/full/node/full_node.hpp"
+
+namespace snowflk::sim::scenario {
+
+std::string_view why_no_compaction(const RunState& run, const CompactArgs& compact, NodeId id) {
+  const node::Node& node = full_node(run.world, id);
+  if (!node.options().compacts) {
+    return "takes no snapshots: that needs node.compacts, the default of \"form\": 2";
+  }
+  if (!run.world.is_up(id) || node.phase() != node::Phase::running) return "does not run";
+  if (!node.can_compact()) return "takes no snapshot until the cluster uses snowflk 0.2";
+  if (node.applied_index() == LogIndex{}) return "has applied no entry";
+  if (compact.up_to > node.applied_index().value) return "has not applied that entry";
+  const bool is_gone = compact.up_to != 0 && compact.up_to <= node.store().floor().value;
+  return is_gone ? "no longer has that entry in its log" : "";
+}
+
+bool compact_starting_logs(RunState& run) {
+  constexpr Duration kTimeout = seconds(10);
+  std::vector<std::string> by_hand = run.scenario->by_hand;
+  std::erase(by_hand, "disks");
+  std::erase(by_hand, "reads");
+  take_over(run, by_hand);
+  for (const NodeId node : run.world.nodes()) run.controls().hold_timers(node, true);
+  for (const Step& step : run.scenario->compacted) {
+    const NodeId id = node_of(run, step);
+    const auto wait = [&](auto is_done) {
+      const auto done = [&] { return is_done(full_node(run.world, id)); };
+      return run.run_until(run.world.now() + kTimeout, kTimeout, done) ||
+             (!run.violation && run.mistake(step, "the node does not get to this snapshot"));
+    };
+    const LogIndex commit = run.scenario->start[id.value - 1].commit_index;
+    if (!wait([&](const node::Node& node) { return node.applied_index() >= commit; })) return false;
+    if (!row_of(step.verb).act(run, step)) return false;
+    const auto has_ended = [&](const node::Node& node) {
+      return node.store().floor().value == step.args<CompactArgs>().up_to && !node.is_compacting();
+    };
+    if (!wait(has_ended)) return false;
+  }
+  run.tally = {};
+  take_over(run, run.scenario->by_hand);
+  return true;
+}
+
+}  // namespace snowflk::sim::scenario

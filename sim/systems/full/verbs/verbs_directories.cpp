@@ -1,0 +1,88 @@
+// Verbs that lose, copy, restore or replace a node's directory, or change its state.
+#include <array>
+
+#include <fmt/format.h>
+
+#include "sim/scenario/syntax/shapes.hpp"
+#include "sim/scenario/verbs/verbs.hpp"
+#include "sim/systems/full/faults/replacement.hpp"
+#include "sim/systems/full/faults/tampering.hpp"
+
+namespace snowflk::sim::scenario {
+namespace {
+
+bool do_wipe(RunState& run, const Step& step) {
+  for (const NodeId node : nodes_of(run, step)) {
+    run.controls().crash(node, CrashKind::process);
+    if (!run.settle()) return false;
+    run.controls().wipe(node);
+  }
+  return true;
+}
+
+bool do_copy(RunState& run, const Step& step) {
+  for (const NodeId node : nodes_of(run, step)) copy_directory(run.controls().host(node));
+  return true;
+}
+
+bool do_roll_back(RunState& run, const Step& step) {
+  for (const NodeId node : nodes_of(run, step)) {
+    if (!run.world.host(node).copy) {
+      return run.mistake(step, fmt::format("{} was never copied", run.bindings.print(node)));
+    }
+    if (!would_notice_copy(run.world, run.world.host(node))) run.exceeds_model = true;
+    run.controls().crash(node, CrashKind::process);
+    if (!run.settle()) return false;
+    roll_back(run.controls().host(node));
+  }
+  return true;
+}
+
+bool do_diverge(RunState& run, const Step& step) {
+  for (const NodeId node : nodes_of(run, step)) {
+    if (diverge(run.controls().host(node))) continue;
+    return run.mistake(step, fmt::format("{} must run, merge no files, and have applied "
+                                         "MSET planted wrong planted right",
+                                         run.bindings.print(node)));
+  }
+  return true;
+}
+
+bool do_replace(RunState& run, const Step& step) {
+  for (const NodeId node : nodes_of(run, step)) {
+    if (!waits_for_replacement(run.world, node)) {
+      return run.mistake(
+          step, fmt::format("{} does not wait with a new directory", run.bindings.print(node)));
+    }
+    if (!ask_to_replace(run.world, run.controls(), node, directory_of(run.world, node))) {
+      return run.mistake(step, "no other node serves");
+    }
+  }
+  return true;
+}
+
+constexpr std::array kVerbsOfDirectories{
+    verb_row(Verb::wipe, "wipe", kNodes, do_wipe,
+             "Kills these processes and empties their directories",
+             {.is_fault = always, .story = "wipe"}),
+    verb_row(Verb::copy, "copy", kNodes, do_copy,
+             "Copies the directories of these nodes, as a snapshot of a virtual machine does",
+             {.story = "directory is copied"}),
+    verb_row(Verb::roll_back, "roll_back", kNodes, do_roll_back,
+             "Kills these processes and sets their directories back to the last copy",
+             {.is_fault = always, .story = "set back to an older copy"}),
+    verb_row(Verb::diverge, "diverge", kNodes, do_diverge,
+             "These nodes silently get another value of the key that the command MSET planted "
+             "wrong planted right has written",
+             {.is_fault = always, .story = "state is silently corrupted"}),
+    verb_row(Verb::replace, "replace", kNodes, do_replace,
+             "Another node is asked to admit the new directories of these nodes, as with snowflk "
+             "member replace",
+             {.story = "replace"}),
+};
+
+}  // namespace
+
+std::span<const VerbRow> verbs_of_directories() { return kVerbsOfDirectories; }
+
+}  // namespace snowflk::sim::scenario

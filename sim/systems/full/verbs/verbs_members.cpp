@@ -1,0 +1,123 @@
+// Verbs that change the members, hand over the leadership, and call in sessions. Each is a proposal
+// with words that the script cannot know.
+#include <array>
+#include <sstream>
+
+#include <fmt/format.h>
+
+#include "core/node/membership/member_directories.hpp"
+#include "core/wire/number.hpp"
+#include "sim/scenario/syntax/shapes.hpp"
+#include "sim/scenario/verbs/verbs.hpp"
+#include "sim/systems/full/faults/replacement.hpp"
+#include "sim/systems/full/node/full_node.hpp"
+
+namespace snowflk::sim::scenario {
+namespace {
+
+using Changes = std::vector<std::pair<std::string, NodeId>>;
+
+/// Nothing unless `text` is like "promote 4 remove 1".
+std::optional<Changes> changes_in(const std::string& text, u32 nodes) {
+  Changes changes;
+  std::istringstream words{text};
+  for (std::string verb, node; words >> verb;) {
+    const i64 number = words >> node ? wire::parse_integer(node).value_or(0) : 0;
+    const bool is_known =
+        verb == "add" || verb == "promote" || verb == "remove" || verb == "address";
+    if (!is_known || number < 1 || number > nodes) return std::nullopt;
+    changes.emplace_back(verb, NodeId{static_cast<u32>(number)});
+  }
+  if (changes.empty() || changes.size() > machine::MemberChange::kAtOnceMax) return std::nullopt;
+  return changes;
+}
+
+bool propose_as(RunState& run, const Step& step, std::vector<std::string> words) {
+  Step proposal = step;
+  proposal.args<RequestArgs>().command = std::move(words);
+  return row_of(Verb::propose).act(run, proposal);
+}
+
+std::optional<ParseError> wrong_change(const StepText& text) {
+  if (changes_in(text.step.args<RequestArgs>().membership_change, text.names.nodes)) {
+    return std::nullopt;
+  }
+  return text.error(
+      "change",
+      fmt::format("expected add, promote, remove or address, each with a node from 1 to {}",
+                  text.names.nodes));
+}
+
+bool do_change(RunState& run, const Step& step) {
+  std::vector<std::string> words{"RAFT.CHANGE"};
+  for (const auto& [verb, node] :
+       changes_in(step.args<RequestArgs>().membership_change, run.world.size())
+           .value_or(Changes{})) {
+    if (verb == "add" && !full_node(run.world, node).directories().has_stored_id()) {
+      return run.mistake(step, fmt::format("{} has no directory yet", run.bindings.print(node)));
+    }
+    append_change(run.world, verb, node, words);
+  }
+  return propose_as(run, step, std::move(words));
+}
+
+bool do_transfer(RunState& run, const Step& step) {
+  Step asking = step;
+  asking.nodes = step.args<RequestArgs>().transfer_via;
+  return propose_as(run, asking, {"RAFT.TRANSFER", std::to_string(node_of(run, step).value)});
+}
+
+std::vector<std::string> words_of_call(const RequestArgs& request, std::string_view session) {
+  std::vector<std::string> words{"SNOWFLK.CALL", std::string{session}};
+  words.insert(words.end(), request.command.begin() + 1, request.command.end());
+  return words;
+}
+
+std::optional<ParseError> wrong_call(const StepText& text) {
+  const auto& request = text.step.args<RequestArgs>();
+  if (request.command.empty() || !is_proposal(text.names, request.command.front())) {
+    return text.error("call", "expected the name of the proposal that has opened the session");
+  }
+  const std::vector<std::string> words = words_of_call(request, "1");
+  std::vector<std::byte> payload;
+  const auto encoded = kv::service_of(text.names.type).encode(byte_views(words), payload);
+  if (encoded) return std::nullopt;
+  return text.error("call", fmt::format("the store refuses this call: {}", encoded.error().text));
+}
+
+bool do_call(RunState& run, const Step& step) {
+  const auto& request = step.args<RequestArgs>();
+  const History& history = run.world.history();
+  const std::string_view reply =
+      history.reply(history.operation(run.bindings.reply(request.command.front())));
+  const i64 session = reply.starts_with(':')
+                          ? wire::parse_integer(reply.substr(1, reply.size() - 3)).value_or(0)
+                          : 0;
+  if (session < 1) {
+    return run.mistake(step, fmt::format("\"{}\" has opened no session", request.command.front()));
+  }
+  return propose_as(run, step, words_of_call(request, std::to_string(session)));
+}
+
+constexpr std::array kVerbsOfMembers{
+    verb_row<RequestArgs>(
+        Verb::change, "change", kText, do_change,
+        "An operator asks for this change of the members: \"add 4\", or \"promote 4 remove 1\"",
+        {.value = field<&RequestArgs::membership_change>,
+         .may_have = {"to", "as"},
+         .wrong = wrong_change}),
+    verb_row<RequestArgs>(Verb::transfer, "transfer", kNode, do_transfer,
+                          "An operator asks the leader to hand over to this node",
+                          {.may_have = {"ask", "as"}}),
+    verb_row<RequestArgs>(
+        Verb::call, "call", kScalars, do_call,
+        "A client sends a command in the session that a proposal has opened: its name, the number "
+        "of the call, and the command: [\"s\", 1, \"INCR\", \"x\"]",
+        {.value = field<&RequestArgs::command>, .may_have = {"to", "as"}, .wrong = wrong_call}),
+};
+
+}  // namespace
+
+std::span<const VerbRow> verbs_of_members() { return kVerbsOfMembers; }
+
+}  // namespace snowflk::sim::scenario

@@ -1,0 +1,254 @@
+// Verbs that damage what lies on a disk: a bit, a sector, a page, a range, a file.
+//
+// A page is named by the entry of the log that it holds, or by a file and a byte of it.
+#include <array>
+
+#include <fmt/format.h>
+
+#include "core/base/assert.hpp"
+#include "sim/scenario/syntax/shapes.hpp"
+#include "sim/scenario/verbs/verbs.hpp"
+#include "sim/systems/full/faults/full_faults.hpp"
+
+namespace snowflk::sim::scenario {
+namespace {
+
+bool is_misdirected(Verb verb) {
+  return verb == Verb::misdirected_read || verb == Verb::misdirected_write;
+}
+
+std::optional<ParseError> wrong_by_file(const StepText& text) {
+  if (text.has("entry")) {
+    return text.error("entry", fmt::format("\"{}\" takes \"entry\" or \"file\", not both",
+                                           name_of(text.step.verb)));
+  }
+  if (text.has("other")) {
+    return text.error("other", "beside \"file\", \"other_file\" names the other page");
+  }
+  if (!is_misdirected(text.step.verb) || text.has("other_file")) return std::nullopt;
+  return text.lacks("other_file");
+}
+
+std::optional<ParseError> wrong_by_entry(const StepText& text) {
+  if (!text.has("entry")) return text.lacks("entry", "file");
+  if (is_misdirected(text.step.verb) && !text.has("other")) return text.lacks("other");
+  // Only `rot` can hit a byte of an entry; the other verbs hit its whole page.
+  for (const std::string_view key : {"byte", "other_file", "other_byte"}) {
+    if (!text.has(key) || text.step.verb == Verb::rot) continue;
+    return text.error(
+        key, fmt::format("beside \"{}\", \"{}\" needs \"file\"", name_of(text.step.verb), key));
+  }
+  return std::nullopt;
+}
+
+std::optional<ParseError> wrong_page(const StepText& text) {
+  return text.has("file") ? wrong_by_file(text) : wrong_by_entry(text);
+}
+
+std::string tell_page(const RunState& run, const Step& step) {
+  const auto& damage = step.args<DamageArgs>();
+  const std::string_view verb = name_of(step.verb);
+  const std::string_view once = damage.once ? ", once" : "";
+  if (damage.file.empty()) {
+    return fmt::format(
+        "{}{}: entry {} of {}{}", verb, once, damage.entry, print_nodes(run, step),
+        damage.other_entry == 0 ? "" : fmt::format(", and entry {}", damage.other_entry));
+  }
+  return fmt::format(
+      "{}{}: byte {} of {} of {}{}", verb, once, damage.offset, damage.file, print_nodes(run, step),
+      damage.other_file.empty()
+          ? ""
+          : fmt::format(", and byte {} of {}", damage.other_offset, damage.other_file));
+}
+
+/// REQUIRES: `name` is the name of a file of a node. The parser has checked that.
+bitcask::FileId file_named(std::string_view name) {
+  const auto file = bitcask::parse_file_name(name);
+  SNOWFLK_ASSERT(file);
+  return *file;
+}
+
+bool no_such_byte(RunState& run, const Step& step) {
+  const auto& damage = step.args<DamageArgs>();
+  const std::string other =
+      damage.other_file.empty()
+          ? ""
+          : fmt::format(", or no byte {} in a file {}", damage.other_offset, damage.other_file);
+  return run.mistake(step, fmt::format("{} has no byte {} in a file {}{}", print_nodes(run, step),
+                                       damage.offset, damage.file, other));
+}
+
+bool do_rot(RunState& run, const Step& step) {
+  const auto& damage = step.args<DamageArgs>();
+  const NodeId node = node_of(run, step);
+  if (!damage.file.empty()) {
+    return run.controls().rot_byte(node, file_named(damage.file), damage.offset) ||
+           no_such_byte(run, step);
+  }
+  if (run.controls().rot_entry(node, LogIndex{damage.entry}, damage.offset)) return true;
+  return run.mistake(
+      step, fmt::format("{} has no durable entry {}{}", print_nodes(run, step), damage.entry,
+                        damage.offset == 0 ? " with a payload"
+                                           : fmt::format(" with a byte {}", damage.offset)));
+}
+
+SectorFaultKind blemish_of(Verb verb) {
+  if (verb == Verb::stale_read) return SectorFaultKind::stale_read;
+  if (verb == Verb::misdirected_read) return SectorFaultKind::misdirected_read;
+  if (verb == Verb::misdirected_write) return SectorFaultKind::misdirected_write;
+  SNOWFLK_ASSERT(verb == Verb::bad_sector);
+  return SectorFaultKind::bad_sector;
+}
+
+/// Wrong bytes in a batch without a witness can look like a torn write, so no swarm draws them.
+bool may_lack_witness(const Host& host, const DiskBlemished& blemish, VirtualTime now) {
+  if (blemish.kind == SectorFaultKind::bad_sector) return false;
+  if (!host.disk.is_unsettled(blemish.file, blemish.offset)) return false;
+  return !had_time_for_witness(host, now) || (host.is_deadline_held() && host.is_due(now));
+}
+
+/// Only one sector of the page goes bad. The other faults hit the whole page.
+bool do_blemish_by_file(RunState& run, const Step& step) {
+  const auto& damage = step.args<DamageArgs>();
+  DiskBlemished blemish{.kind = blemish_of(step.verb),
+                        .file = file_named(damage.file),
+                        .offset = damage.offset,
+                        .once = damage.once};
+  if (step.verb == Verb::bad_sector) {
+    blemish.sectors = static_cast<u8>(1U << damage.offset % kPageBytes / kSectorBytes);
+  }
+  if (!damage.other_file.empty()) blemish.other = file_named(damage.other_file);
+  blemish.other_offset = damage.other_offset;
+  const Host& host = run.world.host(node_of(run, step));
+  if (may_lack_witness(host, blemish, run.world.now())) run.exceeds_model = true;
+  return run.controls().blemish_place(node_of(run, step), blemish) || no_such_byte(run, step);
+}
+
+bool do_blemish(RunState& run, const Step& step) {
+  const auto& damage = step.args<DamageArgs>();
+  if (!damage.file.empty()) return do_blemish_by_file(run, step);
+  if (run.controls().blemish_entry(node_of(run, step), blemish_of(step.verb),
+                                   LogIndex{damage.entry}, LogIndex{damage.other_entry},
+                                   damage.once)) {
+    return true;
+  }
+  return run.mistake(
+      step, fmt::format("{} has no durable entry {}{} with a payload", print_nodes(run, step),
+                        damage.entry,
+                        damage.other_entry == 0 ? "" : fmt::format(" or {}", damage.other_entry)));
+}
+
+bool do_lose_file(RunState& run, const Step& step) {
+  const auto& damage = step.args<DamageArgs>();
+  const NodeId node = node_of(run, step);
+  run.controls().crash(node, CrashKind::machine);
+  if (!run.settle()) return false;
+  if (run.controls().lose_file(node, file_named(damage.file))) return true;
+  return run.mistake(step, fmt::format("{} has no file {}", print_nodes(run, step), damage.file));
+}
+
+std::string tell_lose_file(const RunState& run, const Step& step) {
+  return fmt::format("lost: {} of {}", step.args<DamageArgs>().file, print_nodes(run, step));
+}
+
+RangeDamaged range_of(const Step& step) {
+  const auto& damage = step.args<DamageArgs>();
+  RangeDamaged range{
+      .file = file_named(damage.file), .offset = damage.offset, .bytes = damage.length};
+  if (step.verb == Verb::stale_range) range.fault = RangeFault::stale;
+  if (step.verb == Verb::truncate_file) range.fault = RangeFault::truncated;
+  return range;
+}
+
+bool do_damage_range(RunState& run, const Step& step) {
+  const NodeId node = node_of(run, step);
+  if (run.world.is_up(node)) run.controls().crash(node, CrashKind::machine);
+  if (!run.settle()) return false;
+  const RangeDamaged range = range_of(step);
+  const Host& host = run.world.host(node);
+  if (!host.disk.has(range.file)) return no_such_byte(run, step);
+  const bool is_modelled = is_in_fault_model(host, range);
+  if (!run.controls().damage_range(node, range)) return no_such_byte(run, step);
+  if (!is_modelled) run.exceeds_model = true;
+  return true;
+}
+
+std::string tell_damage_range(const RunState& run, const Step& step) {
+  return fmt::format("on the disk of {}, {}", print_nodes(run, step),
+                     describe_range(range_of(step)));
+}
+
+bool do_mend(RunState& run, const Step& step) {
+  for (const NodeId node : nodes_of(run, step)) run.controls().lift_faults(node);
+  return true;
+}
+
+constexpr std::array kVerbsOfPages{
+    verb_row<DamageArgs>(
+        Verb::rot, "rot", kNode, do_rot,
+        "One bit flips on the platter: in an entry of this node's log, or in a byte of a file",
+        {.may_have = {"file", "entry", "byte"},
+         .wrong = wrong_page,
+         .is_fault = always,
+         .tell = tell_page}),
+    verb_row<DamageArgs>(
+        Verb::bad_sector, "bad_sector", kNode, do_blemish,
+        "Reads fail on the page that holds an entry, or on the sector of a byte of a file",
+        {.may_have = {"file", "entry", "byte"},
+         .wrong = wrong_page,
+         .is_fault = always,
+         .tell = tell_page}),
+    verb_row<DamageArgs>(
+        Verb::stale_read, "stale_read", kNode, do_blemish,
+        "The page of an entry, or of a byte of a file, reads as it was before it was written",
+        {.may_have = {"file", "entry", "byte", "once"},
+         .wrong = wrong_page,
+         .is_fault = always,
+         .tell = tell_page}),
+    verb_row<DamageArgs>(
+        Verb::misdirected_read, "misdirected_read", kNode, do_blemish,
+        "Reads of the page of an entry, or of a byte of a file, return another page",
+        {.may_have = {"file", "entry", "byte", "other", "other_file", "other_byte"},
+         .wrong = wrong_page,
+         .is_fault = always,
+         .tell = tell_page}),
+    verb_row<DamageArgs>(
+        Verb::misdirected_write, "misdirected_write", kNode, do_blemish,
+        "The page of an entry, or of a byte of a file, was written over another page, and not to "
+        "its own place",
+        {.may_have = {"file", "entry", "byte", "other", "other_file", "other_byte"},
+         .wrong = wrong_page,
+         .is_fault = always,
+         .tell = tell_page}),
+    verb_row<DamageArgs>(Verb::lose_file, "lose_file", kNode, do_lose_file,
+                         "Cuts the power of this machine if it runs, and removes one of its files",
+                         {.needs = {"file"}, .is_fault = always, .tell = tell_lose_file}),
+    verb_row<DamageArgs>(
+        Verb::zero_range, "zero_range", kNode, do_damage_range,
+        "Cuts the power of this machine if it runs, and fills a range of a file with zeros",
+        {.needs = {"file"},
+         .may_have = {"byte", "bytes"},
+         .is_fault = always,
+         .tell = tell_damage_range}),
+    verb_row<DamageArgs>(Verb::stale_range, "stale_range", kNode, do_damage_range,
+                         "Cuts the power of this machine if it runs, and gives a range of a file "
+                         "the older content of its blocks",
+                         {.needs = {"file"},
+                          .may_have = {"byte", "bytes"},
+                          .is_fault = always,
+                          .tell = tell_damage_range}),
+    verb_row<DamageArgs>(
+        Verb::truncate_file, "truncate_file", kNode, do_damage_range,
+        "Cuts the power of this machine if it runs, and cuts a file off at a byte",
+        {.needs = {"file"}, .may_have = {"byte"}, .is_fault = always, .tell = tell_damage_range}),
+    verb_row(Verb::mend, "mend", kNodes, do_mend,
+             "Undoes what bad, stale and misdirected pages and lost files did to these nodes; rot, "
+             "damaged ranges and wipes stay",
+             {.story = "disk mended", .needs_effect = true}),
+};
+
+}  // namespace
+
+std::span<const VerbRow> verbs_of_pages() { return kVerbsOfPages; }
+
+}  // namespace snowflk::sim::scenario

@@ -1,0 +1,94 @@
+#include "sim/systems/light/light_node.hpp"
+
+#include <algorithm>
+
+#include "sim/world/world.hpp"
+
+namespace snowflk::sim {
+
+void LightNode::crash(const Host& host, Unsynced unsynced, Traps& /*traps*/) {
+  storage_.crash(unsynced, host.disk.under_way_at_crash() != 0);
+}
+
+void LightNode::step(const node::Now& now, const node::Input& input, node::Effects& effects) {
+  effects.sends.clear();
+  effects.replies.clear();
+  effects.disk.clear();
+  effects.arena.clear();
+  effects.events.clear();
+  const LightStep step{now.monotonic, options_, storage_, commands_, writer_, effects};
+  if (const auto* frame = std::get_if<node::FrameReceived>(&input)) {
+    heard_at_[frame->from.value - 1] = step.now;
+    on_frame(step, *frame);
+  } else if (std::holds_alternative<node::DeadlinePassed>(input)) {
+    on_deadline(step);
+  } else if (const auto* request = std::get_if<node::ClientRequest>(&input)) {
+    on_request(step, *request);
+  } else if (std::holds_alternative<node::Campaign>(input)) {
+    on_campaign(step);
+  } else if (const auto* booted = std::get_if<node::Booted>(&input)) {
+    incarnation_.value += 1;
+    commands_.clear();
+    registers_ = {};
+    start(step, incarnation_, booted->entropy);
+  }
+  const Instant deadline = settle(step);
+  if (const auto state = view()) registers_.go_on(step, *state);
+  effects.deadline = std::min(deadline, registers_.deadline());
+  storage_.sync(effects);
+  writer_.finish(effects);
+}
+
+// Nothing is forwarded: clients send their writes to a node that says that it leads.
+void LightNode::propose(const LightStep& step, const node::ClientRequest& request,
+                        const std::function<void()>& append) {
+  const Registers::Asker asker{.client = request.client, .request = request.request};
+  const RaftView before = view().value();
+  if (before.role != raft::Role::leader) {
+    return Registers::refuse(step, asker, "NOTLEADER this node does not lead");
+  }
+  const LogIndex after = before.log->last_index();
+  const std::string_view command = as_text(request.command);
+  append();
+  const bool in_log = commands_.size() > after.value && commands_.back() == command;
+  registers_.wait(Registers::Proposal{asker, std::string{command}, before.term, after, in_log});
+}
+
+void LightNode::on_events(World& world, Host& host, std::span<const node::Event> events) {
+  for (const node::Event& event : events) {
+    if (std::get_if<raft::BecameLeader>(std::get_if<raft::Event>(&event)) != nullptr) {
+      world.clients().greet_leader(world.schedule());
+    } else if (std::get_if<node::Started>(std::get_if<node::NodeEvent>(&event)) != nullptr) {
+      host.note_start();
+    }
+  }
+}
+
+NodeStatus LightNode::status() const {
+  const auto state = view();
+  return {.applied = applied_index(),
+          .durable = state ? std::min(state->log->last_index(), durable_index()) : LogIndex{},
+          .keys = registers_.values().size()};
+}
+
+std::vector<PrintableKey> LightNode::keys(const Disk& /*disk*/, u32 most) const {
+  std::vector<PrintableKey> shown;
+  if (registers_.values().size() > most) return shown;
+  for (const auto& [name, value] : registers_.values()) {
+    shown.push_back({shown_word(name), shown_word(value)});
+  }
+  return shown;
+}
+
+std::optional<std::optional<std::string>> LightNode::value_of(const Disk& /*disk*/,
+                                                              std::string_view key) const {
+  const auto found = registers_.values().find(std::string{key});
+  return found == registers_.values().end() ? std::nullopt : std::optional{found->second};
+}
+
+std::vector<std::byte> LightNode::command_at(const Disk& /*disk*/, LogIndex index) const {
+  const Bytes command = as_bytes(commands_[index.value - 1]);
+  return {command.begin(), command.end()};
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,75 @@
+// A light node has stable storage without files, and a small state machine. It takes the inputs of
+// a full node and has the same kinds of effects. A derived class adds the protocol.
+#pragma once
+
+#include <array>
+
+#include "sim/state/walk.hpp"
+#include "sim/systems/light/registers.hpp"
+#include "sim/world/nodes/sim_node.hpp"
+
+namespace snowflk::sim {
+
+class LightNode : public SimNode {
+ public:
+  LightNode(const WorldOptions& world, NodeId id)
+      : options_(node_options(world, id)), storage_(world, id) {}
+
+  void fork(u64 number) override { storage_.fork(number); }
+  void crash(const Host& host, Unsynced unsynced, Traps& traps) override;
+  void step(const node::Now& now, const node::Input& input, node::Effects& effects) override;
+  void on_events(World& world, Host& host, std::span<const node::Event> events) override;
+  void on_disk_done() override { storage_.on_synced(); }
+
+  [[nodiscard]] const node::Options& options() const override { return options_; }
+  [[nodiscard]] node::Phase phase() const override {
+    return incarnation_.value == 0 ? node::Phase::booting : node::Phase::running;
+  }
+  [[nodiscard]] LogIndex applied_index() const override { return registers_.applied(); }
+  [[nodiscard]] LogIndex durable_index() const override { return storage_.durable_index(); }
+  [[nodiscard]] u64 state_digest() const override { return registers_.digest(); }
+  [[nodiscard]] NodeStatus status() const override;
+  [[nodiscard]] std::vector<PrintableKey> keys(const Disk& disk, u32 most) const override;
+  [[nodiscard]] std::optional<std::optional<std::string>> value_of(
+      const Disk& disk, std::string_view key) const override;
+  [[nodiscard]] std::vector<std::byte> command_at(const Disk& disk, LogIndex index) const override;
+
+  [[nodiscard]] const StableStorage& storage() const { return storage_; }
+  /// When it last got a frame from `peer`, by its own clock.
+  [[nodiscard]] Instant heard_at(NodeId peer) const { return heard_at_[peer.value - 1]; }
+
+ protected:
+  virtual void start(const LightStep& step, Incarnation incarnation, u64 entropy) = 0;
+  virtual void on_frame(const LightStep& step, const node::FrameReceived& input) = 0;
+  virtual void on_deadline(const LightStep& step) = 0;
+  virtual void on_request(const LightStep& step, const node::ClientRequest& request) = 0;
+  virtual void on_campaign(const LightStep& /*step*/) {}
+  /// Ends each step, and returns the next deadline.
+  virtual Instant settle(const LightStep& step) = 0;
+
+  /// Refuses a write, or calls `append` and lets the client wait for its entry. REQUIRES: view().
+  void propose(const LightStep& step, const node::ClientRequest& request,
+               const std::function<void()>& append);
+  [[nodiscard]] Registers& registers() { return registers_; }
+
+  /// Saved state digests depend on this order.
+  void walk_around(state::Visitor& visitor, const auto& core) const {
+    state::walk_member<true>(visitor, "storage", storage_);
+    state::walk_member<true>(visitor, "incarnation", incarnation_);
+    state::walk_member<true>(visitor, "core", core);
+    state::walk_member<true>(visitor, "commands", commands_);
+    state::walk_member<true>(visitor, "registers", registers_);
+    state::walk_member<true>(visitor, "heard_at", heard_at_);
+  }
+
+ private:
+  node::Options options_;
+  StableStorage storage_;
+  Incarnation incarnation_;
+  std::vector<std::string> commands_;
+  Registers registers_;
+  std::array<Instant, kNodesMax> heard_at_{};
+  node::EffectsWriter writer_;
+};
+
+}  // namespace snowflk::sim

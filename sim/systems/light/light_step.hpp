@@ -1,0 +1,32 @@
+// What the parts of a protocol node borrow for one step.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "core/node/outbox/effects_writer.hpp"
+#include "sim/systems/light/stable_storage.hpp"
+
+namespace snowflk::sim {
+
+struct LightStep {
+  Instant now;
+  const node::Options& options;
+  StableStorage& storage;
+  std::vector<std::string>& commands;  // of the log in memory, by index - 1
+  node::EffectsWriter& writer;
+  node::Effects& effects;
+
+  void emit(const node::NodeEvent& event) const { effects.events.emplace_back(event); }
+  void emit(const raft::Event& event) const { effects.events.emplace_back(event); }
+  /// encode(sender, out) appends the frame.
+  template <class Encode>
+  void send(NodeId to, Encode encode) const {
+    const wire::Sender sender{
+        .cluster = options.cluster, .self = options.self, .minor = options.version};
+    writer.send(effects, to, node::Channel::datagram, 0,
+                [&](std::vector<std::byte>& out) { encode(sender, out); });
+  }
+};
+
+}  // namespace snowflk::sim

@@ -1,0 +1,113 @@
+#include "sim/systems/light/light_system.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "sim/world/world.hpp"
+#include "snowflk/protocol.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+/// Sets `found` to the key of an option in which the two differ, as a scenario writes it.
+template <class Group>
+void find_difference(const Group& given, const Group& possible, std::string& found) {
+  std::string_view name;
+  with_fields<Group>([&](const auto&... field) {
+    ((name = given.*field.member != possible.*field.member ? field.name : name), ...);
+  });
+  if (name.ends_with("_ns") || name.ends_with("_ppm")) name = name.substr(0, name.rfind('_'));
+  if (!name.empty()) found = fmt::format("{}.{}", Group::kName, name);
+}
+
+}  // namespace
+
+void LightSystem::restrict_options(WorldOptions& options) const {
+  options.versions.clear();
+  options.disk = {.write_mean = options.disk.write_mean,
+                  .sync_mean = options.disk.sync_mean,
+                  .read_mean = options.disk.read_mean,
+                  .waiting_is_under_way = options.disk.waiting_is_under_way};
+  FaultOptions& faults = options.faults;
+  for (const FaultRow& row : kFaultRows) {
+    if (!supports(row.kind)) faults.*row.every = Duration{0};
+  }
+  faults.wrong_members_ppm = faults.left_out_stalled_ppm = 0;
+  faults.spares_new_cluster = false;
+  WorkloadOptions& workload = options.workload;
+  workload.any_ppm = workload.newest_ppm = workload.session_ppm = workload.keyspace_ppm = 0;
+  NodeTimes& node = options.node;
+  node.introductions = node.compacts = node.repairs = node.reserves = node.leases = false;
+  node.compacts_on_request = node.connection_trial = node.records_log_end = false;
+  node.founders = node.varied_ppm = node.power_trials_ppm = 0;
+}
+
+std::optional<std::string> LightSystem::unsupported_option(const WorldOptions& options) const {
+  const kv::Service& service = kv::service_of(options.type);
+  if (service.type() != nullptr) {
+    return fmt::format("protocol nodes cannot replicate {}: that needs whole nodes",
+                       service.name());
+  }
+  WorldOptions possible = options;
+  restrict_options(possible);
+  std::string key = options.versions.empty() ? "" : "versions";
+  for (const StartingLog& start : options.start) {
+    if (!start.members.empty()) key = "start.members";
+  }
+  if (!has_properties(PropertyFamily::raft) && !options.start.empty()) key = "start";
+  find_difference(options.network, possible.network, key);
+  find_difference(options.disk, possible.disk, key);
+  find_difference(options.faults, possible.faults, key);
+  find_difference(options.workload, possible.workload, key);
+  find_difference(options.node, possible.node, key);
+  if (key.empty()) return std::nullopt;
+  return fmt::format("\"{}\" is not for {}", key,
+                     options.user_code != nullptr ? options.user_code->name : "protocol nodes");
+}
+
+bool LightSystem::ignores_option(std::string_view name) const {
+  constexpr std::array kOfFullNodes{"read", "full", "park", "request", "segment", "batch", "cache"};
+  return std::ranges::count(kOfFullNodes, name) != 0;
+}
+
+void LightSystem::fit_options(const WorldOptions& before, WorldOptions& options) const {
+  // A user's Raft may have these times as constants.
+  options.node.election_timeout_min = before.node.election_timeout_min;
+  options.node.election_timeout_max = before.node.election_timeout_max;
+  options.node.heartbeat_interval = before.node.heartbeat_interval;
+  options.workload.value_bytes = options.workload.edge_ppm = options.workload.empty_ppm = 0;
+  options.network.bytes_per_second = options.faults.rot_nodes_max = 0;
+  restrict_options(options);
+}
+
+void LightSystem::route_clients(World& world) const {
+  u32 leaders = 0;
+  for (const Host& at : world.lives().hosts()) {
+    const auto raft = at.node->view();
+    if (at.running && raft && raft->role == raft::Role::leader) leaders |= set_of(at.id);
+  }
+  world.clients().write_to(leaders);
+}
+
+bool LightSystem::has_effect(std::string_view effect) const {
+  return effect == "sync" || effect.starts_with("request_vote") ||
+         effect.starts_with("append_entries");
+}
+
+// Light nodes do not monitor their disks.
+std::vector<LeftOut> LightSystem::draw_left_out(World& world) const {
+  return draw_minority(world, {LastingFault::disk_full, LastingFault::disk_stalled});
+}
+
+// Their runs are much cheaper than those of full nodes.
+SearchTuning LightSystem::tuning() const {
+  return {.has_profiles = false,
+          .steps_per_work_unit = 3,
+          .seeds_per_cut = 400,
+          .seeds_per_later_cut = 400,
+          .long_schedule = 300,
+          .shrinks_order = false};
+}
+
+}  // namespace snowflk::sim

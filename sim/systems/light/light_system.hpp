@@ -1,0 +1,36 @@
+// What the systems of light nodes share. They have no files, no operator and no versions.
+#pragma once
+
+#include "sim/base/system.hpp"
+#include "sim/scenario/scenario.hpp"
+
+namespace snowflk::sim {
+
+class LightSystem : public System {
+ public:
+  [[nodiscard]] std::optional<Mode> fixed_mode() const override { return Mode::protocol; }
+  void restrict_options(WorldOptions& options) const override;
+  [[nodiscard]] std::optional<std::string> unsupported_option(
+      const WorldOptions& options) const override;
+  [[nodiscard]] bool ignores_option(std::string_view name) const override;
+  void fit_options(const WorldOptions& before, WorldOptions& options) const override;
+  void route_clients(World& world) const override;
+  [[nodiscard]] bool has_effect(std::string_view effect) const override;
+  [[nodiscard]] std::vector<LeftOut> draw_left_out(World& world) const override;
+  [[nodiscard]] SearchTuning tuning() const override;
+
+  // script_limits.cpp
+  [[nodiscard]] std::string unsupported_key(std::string_view key) const override;
+  [[nodiscard]] std::string unsupported_step(const scenario::Step& step,
+                                             const AnyProtocol* user_code) const override;
+  [[nodiscard]] std::string unsupported_claim(const scenario::Claim& claim) const override;
+
+ protected:
+  /// An error message unless a script may propose this command.
+  [[nodiscard]] virtual std::string unsupported_command(std::span<const std::string_view> words,
+                                                        const AnyProtocol* user_code) const = 0;
+  /// Empty if the words are no command.
+  static std::vector<std::byte> encoded(std::span<const std::string_view> words);
+};
+
+}  // namespace snowflk::sim

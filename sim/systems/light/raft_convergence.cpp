@@ -1,0 +1,69 @@
+#include "sim/systems/light/raft_convergence.hpp"
+
+#include "sim/check/convergence/participants.hpp"
+#include "sim/systems/light/stable_leader.hpp"
+#include "sim/systems/raft/find_rest.hpp"
+
+namespace snowflk::sim::scenario {
+namespace {
+
+bool leader_stays(RunState& run, EventId calm_since) {
+  constexpr i64 kCalmTimeouts = 4;
+  const World& world = run.world;
+  if (!leader_must_stay(world, calm_since)) {
+    run.checks->judged().skip("stable_leader", SkipReason::other_faults);
+    return true;
+  }
+  run.checks->judged().note("stable_leader");
+  const NodeId leader = world.leader();
+  const Term term = world.raft(leader)->term;
+  const VirtualTime end = world.now() + world.options().node.election_timeout_max * kCalmTimeouts;
+  while (!run.violation && run.advance(end)) run.violation = stable_leader(world, leader, term);
+  return !run.violation;
+}
+
+/// Empty if all nodes are in the term of one leader, and follow.
+std::string lack_of_leader(const World& world) {
+  const NodeId leader = world.leader();
+  if (leader.nobody()) return "there is no leader";
+  for (const NodeId node : world.nodes()) {
+    if (node == leader || !is_in_core(world, node)) continue;
+    const auto raft = world.raft(node);
+    if (raft && raft->term == leading_term(world) && raft->role == raft::Role::follower) continue;
+    return "n" + text_of(node) + " is no follower in the term of the leader, n" + text_of(leader);
+  }
+  return {};
+}
+
+/// A timer may still run from before the healing, so the leader must last for two heartbeats.
+bool elects_leader(RunState& run, VirtualTime limit) {
+  const World& world = run.world;
+  for (Term led; led != leading_term(world) || !lack_of_leader(world).empty();) {
+    const std::string why = lack_of_leader(world);
+    if (world.now() >= limit) return fails_to_converge(run, why.empty() ? "no leader lasts" : why);
+    led = why.empty() ? leading_term(world) : Term{};
+    if (!run.run_for(world.options().node.heartbeat_interval * 2)) return false;
+  }
+  run.checks->judged().note("convergence");
+  run.say("all follow n" + text_of(world.leader()));
+  return true;
+}
+
+}  // namespace
+
+bool light_raft_converges(RunState& run, VirtualTime limit,
+                          bool (*serves)(RunState&, VirtualTime)) {
+  const WorldOptions& options = run.world.options();
+  hasten(run.change());
+  run.change().hurry_clients(options.node.heartbeat_interval);
+  const EventId calm_since{run.world.counters().events};
+  if (!majority_is_possible(run.world)) return find_rest(run, limit) && is_excused(run);
+  if (options.scope.stage == Stage::elections) {
+    return elects_leader(run, limit) && leader_stays(run, calm_since);
+  }
+  if (!serves(run, limit)) return false;
+  say_rest(run);
+  return leader_stays(run, calm_since);
+}
+
+}  // namespace snowflk::sim::scenario

@@ -1,0 +1,87 @@
+#include "sim/systems/light/registers.hpp"
+
+#include <algorithm>
+
+#include "core/kv/command.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+template <class Write>
+void reply_to(const LightStep& step, Registers::Asker asker, Write write) {
+  step.writer.reply(step.effects, asker.client, asker.request,
+                    [&](std::vector<std::byte>& out) { write(machine::ReplyWriter{out}); });
+}
+
+}  // namespace
+
+std::optional<RegisterCall> register_call_in(Bytes command) {
+  const auto view = kv::decode_command(command);
+  if (!view || view->flags() != 0) return std::nullopt;
+  if (view->op() != kv::Op::get && view->op() != kv::Op::set) return std::nullopt;
+  const kv::CommandRecord record = view->first();
+  RegisterCall call{.key = as_text(record.key), .value = std::nullopt};
+  if (view->op() == kv::Op::set) call.value = as_text(record.value);
+  return call;
+}
+
+void Registers::refuse(const LightStep& step, Asker asker, std::string_view text,
+                       machine::ErrorKind kind) {
+  reply_to(step, asker, [&](machine::ReplyWriter reply) { reply.error(kind, text); });
+}
+
+void Registers::on_outcome(const LightStep& step, const raft::ReadOutcome& outcome) {
+  const auto read = std::ranges::find(reads_, outcome.read, &Read::id);
+  if (read == reads_.end() || read->index) return;
+  read->index = outcome.index;
+  if (outcome.confirmed) return;
+  refuse(step, read->asker, machine::kNoLeaderText);
+  reads_.erase(read);
+}
+
+void Registers::apply_next(const LightStep& step, const raft::Log& log) {
+  const std::string& command = step.commands[applied_.value];
+  applied_ = applied_.next();
+  const Term term = log.term_at(applied_);
+  const u64 hash = hash64(as_bytes(command), 0);
+  digest_ = mix64(digest_ ^ hash);
+  step.emit(
+      node::Applied{.index = applied_, .term = term, .payload_hash = hash, .digest = digest_});
+  if (const auto call = register_call_in(as_bytes(command)); call && call->value) {
+    values_[std::string{call->key}] = *call->value;
+  }
+  // No entry of an earlier term can follow this one.
+  while (!proposals_.empty() && proposals_.front().term < term) {
+    const Proposal& late = proposals_.front();
+    if (late.in_log) {
+      refuse(step, late.asker, machine::kOverriddenText);
+    } else {
+      refuse(step, late.asker, machine::kOutcomeUnknownText, machine::ErrorKind::unknown);
+    }
+    proposals_.erase(proposals_.begin());
+  }
+  const auto own = std::ranges::find_if(proposals_, [&](const Proposal& proposal) {
+    return proposal.term == term && proposal.after < applied_ && proposal.command == command;
+  });
+  if (own == proposals_.end()) return;
+  reply_to(step, own->asker, [](machine::ReplyWriter reply) { reply.ok(); });
+  proposals_.erase(own);
+}
+
+void Registers::answer_reads(const LightStep& step) {
+  const auto is_ready = [&](const Read& read) { return read.index && *read.index <= applied_; };
+  for (const Read& read : reads_) {
+    if (is_ready(read)) {
+      const auto found = values_.find(read.key);
+      reply_to(step, read.asker, [&](machine::ReplyWriter reply) {
+        found == values_.end() ? reply.nil() : reply.bulk(as_bytes(found->second));
+      });
+    } else if (read.deadline <= step.now) {
+      refuse(step, read.asker, machine::kNoQuorumForReadText);
+    }
+  }
+  std::erase_if(reads_,
+                [&](const Read& read) { return is_ready(read) || read.deadline <= step.now; });
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,78 @@
+// The state machine of a protocol node, with the requests that wait for it. It has only GET and a
+// plain SET, which is enough to judge whether a history is linearizable.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/machine/reply.hpp"
+#include "sim/base/raft_view.hpp"
+#include "sim/systems/light/light_step.hpp"
+
+namespace snowflk::sim {
+
+/// It borrows from its command.
+struct RegisterCall {
+  std::string_view key;
+  std::optional<std::string_view> value;  // nothing: it is a GET
+};
+/// Nothing: the bytes are another command, or none.
+std::optional<RegisterCall> register_call_in(Bytes command);
+
+class Registers {
+ public:
+  struct Asker {
+    node::ClientId client;
+    node::RequestId request;
+    SNOWFLK_STATE(client, request);
+  };
+  struct Proposal {
+    Asker asker;
+    std::string command;
+    Term term;
+    LogIndex after;       // The log ended here before the proposal.
+    bool in_log = false;  // A user's Raft may append it later, or never.
+    SNOWFLK_STATE(asker, command, term, after, in_log);
+  };
+  struct Read {
+    Asker asker;
+    std::string key;
+    raft::ReadId id;
+    Instant deadline;
+    std::optional<LogIndex> index{};  // nothing: Raft has not confirmed one yet
+    SNOWFLK_STATE(asker, key, id, deadline, index);
+  };
+
+  static void refuse(const LightStep& step, Asker asker, std::string_view text,
+                     machine::ErrorKind kind = machine::ErrorKind::refused);
+  void wait(Proposal proposal) { proposals_.push_back(std::move(proposal)); }
+  void wait(Read read) { reads_.push_back(std::move(read)); }
+  void on_outcome(const LightStep& step, const raft::ReadOutcome& outcome);
+  /// Applies all committed entries, and answers what can be answered.
+  void go_on(const LightStep& step, const RaftView& raft) {
+    while (applied_ < raft.commit) apply_next(step, *raft.log);
+    if (!reads_.empty()) answer_reads(step);
+  }
+
+  [[nodiscard]] Instant deadline() const { return reads_.empty() ? kNever : reads_[0].deadline; }
+  [[nodiscard]] LogIndex applied() const { return applied_; }
+  /// Of all commands that it has applied.
+  [[nodiscard]] u64 digest() const { return digest_; }
+  [[nodiscard]] const auto& values() const { return values_; }
+
+ private:
+  void apply_next(const LightStep& step, const raft::Log& log);
+  void answer_reads(const LightStep& step);
+
+  LogIndex applied_;
+  u64 digest_ = 0;
+  std::map<std::string, std::string> values_;
+  std::vector<Proposal> proposals_;  // the oldest first
+  std::vector<Read> reads_;          // likewise
+  SNOWFLK_STATE(applied_, digest_, values_, proposals_, reads_);
+};
+
+}  // namespace snowflk::sim

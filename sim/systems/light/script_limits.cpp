@@ -1,0 +1,73 @@
+// What a scenario cannot ask of light nodes.
+#include <algorithm>
+#include <array>
+
+#include <fmt/format.h>
+
+#include "core/kv/command.hpp"
+#include "sim/systems/light/light_system.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+constexpr auto kLightVerbs = [] {
+  using enum scenario::Verb;
+  return std::array{none,      run,       until,    expect,  propose,   give_up,      deliver,
+                    drop,      duplicate, exchange, hold,    release,   by_hand,      redraw,
+                    isolate,   cut,       heal,     split,   bridge,    ring,         jam,
+                    crash,     power_cut, restart,  pause,   resume,    leave_out,    campaign,
+                    wake,      drift,     jump,     advance, hold_disk, release_disk, finish,
+                    intercept, chaos};
+}();
+
+/// The key of the step that needs full nodes; empty: none does.
+std::string_view key_for_full_nodes(const scenario::Step& step) {
+  if (std::ranges::count(kLightVerbs, step.verb) == 0) return name_of(step.verb);
+  if (step.verb == scenario::Verb::finish && !step.args<scenario::FinishArgs>().error.empty()) {
+    return "error";
+  }
+  if (step.verb == scenario::Verb::power_cut &&
+      step.args<scenario::CrashArgs>().keep.contains('1')) {
+    return "keep";
+  }
+  if (step.verb == scenario::Verb::restart && step.args<scenario::RestartArgs>().bootstrap) {
+    return "bootstrap";
+  }
+  if (step.verb == scenario::Verb::restart && step.args<scenario::RestartArgs>().wrong_members) {
+    return "wrong_members";
+  }
+  if (step.verb != scenario::Verb::leave_out) return {};
+  const std::string_view fault = step.args<scenario::LeaveOutArgs>().fault;
+  return fault.starts_with("disk_") ? fault : "";
+}
+
+std::string needs_full_nodes(std::string_view key) {
+  return fmt::format("\"{}\" needs whole nodes, and this scenario has protocol nodes", key);
+}
+
+}  // namespace
+
+std::string LightSystem::unsupported_key(std::string_view key) const {
+  return key == "snapshot" ? needs_full_nodes(key) : "";
+}
+
+std::string LightSystem::unsupported_step(const scenario::Step& step,
+                                          const AnyProtocol* user_code) const {
+  if (const auto key = key_for_full_nodes(step); !key.empty()) return needs_full_nodes(key);
+  if (step.verb != scenario::Verb::propose) return {};
+  return unsupported_command(step.args<scenario::RequestArgs>().words(), user_code);
+}
+
+std::string LightSystem::unsupported_claim(const scenario::Claim& claim) const {
+  using enum scenario::Subject;
+  if (std::ranges::count(std::array{members, voters, joint, leases}, claim.subject) == 0) return {};
+  return needs_full_nodes(name_of(claim.subject));
+}
+
+std::vector<std::byte> LightSystem::encoded(std::span<const std::string_view> words) {
+  std::vector<std::byte> command;
+  if (!kv::encode_command(words, command)) command.clear();
+  return command;
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,28 @@
+#include "sim/systems/raft/final_reads.hpp"
+
+#include <algorithm>
+
+#include "sim/check/convergence/serving.hpp"
+#include "sim/systems/raft/find_rest.hpp"
+
+namespace snowflk::sim::scenario {
+
+bool final_reads(RunState& run, VirtualTime limit) {
+  const WorldOptions& options = run.world.options();
+  const VirtualTime settled =
+      limit - options.converge_within + options.node.election_timeout_max * 2;
+  for (;;) {
+    const ReadRound round{run.world};
+    const bool soon = run.world.now() < settled;
+    run.change().begin_final_reads(std::max(Duration{0}, limit - run.world.now()));
+    if (!find_rest(run, limit)) return false;
+    const Finding finding = round.judge(run.world);
+    if (!options.safety_only) run.checks->judged().note("serving");
+    if (!finding) return true;
+    if (soon || (round.was_disturbed(run.world) && run.world.now() < limit)) continue;
+    run.violation = finding;
+    return false;
+  }
+}
+
+}  // namespace snowflk::sim::scenario

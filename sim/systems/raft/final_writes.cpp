@@ -1,0 +1,66 @@
+#include "sim/systems/raft/final_writes.hpp"
+
+#include <array>
+#include <string>
+
+#include <fmt/format.h>
+
+#include "sim/check/convergence/answered_reads.hpp"
+#include "sim/check/convergence/participants.hpp"
+#include "sim/check/convergence/serving.hpp"
+#include "sim/systems/raft/find_rest.hpp"
+
+namespace snowflk::sim::scenario {
+namespace {
+
+/// The outcome of a write that a new client sends to `node`.
+Outcome try_to_write(RunState& run, NodeId node) {
+  constexpr Duration kPause = milliseconds(20);
+  const std::string value = run.bindings.print(node);
+  const OperationId asked = run.controls().propose(
+      node, std::array<std::string_view, 3>{"SET", "served", value}, kAnswerTimeout);
+  const auto outcome = [&] { return run.world.history().operation(asked).outcome; };
+  while (outcome() == Outcome::pending && run.run_for(kPause)) {
+  }
+  return outcome();
+}
+
+}  // namespace
+
+bool serves_writes(RunState& run, VirtualTime limit) {
+  if (!anybody_is_left_out(run.world) || run.world.options().safety_only) return true;
+  for (const NodeId node : run.world.nodes()) {
+    while (is_in_core(run.world, node) && try_to_write(run, node) != Outcome::ok) {
+      if (run.violation) return false;
+      if (!majority_is_possible(run.world)) return true;
+      run.violation = judge_failed_write(run.world, node, limit);
+      if (run.violation) return false;
+    }
+  }
+  return find_rest(run, limit);
+}
+
+bool rests_after_write(RunState& run, VirtualTime limit, bool reports_retry) {
+  constexpr Duration kPause = milliseconds(20);
+  const World& world = run.world;
+  Term written;
+  Term tried;
+  while (written != leading_term(world) || !unrest_of(run).empty()) {
+    const NodeId leader = world.leader();
+    const Term term = leading_term(world);
+    const bool is_new = !leader.nobody() && is_in_core(world, leader) && term != written;
+    if (world.now() >= limit) {
+      const std::string idle =
+          fmt::format("n{} leads term {} and has committed no new write", leader.value, term.value);
+      return fails_to_converge(run, is_new ? idle : unrest_of(run));
+    }
+    if (is_new && std::exchange(tried, term) == term && std::exchange(reports_retry, false)) {
+      run.say(kWritesAgain);
+    }
+    if (is_new && try_to_write(run, leader) == Outcome::ok) written = term;
+    if (run.violation || !run.run_for(kPause)) return false;
+  }
+  return true;
+}
+
+}  // namespace snowflk::sim::scenario

@@ -1,0 +1,53 @@
+#include "sim/systems/raft/raft_checks.hpp"
+
+#include <algorithm>
+
+#include "sim/check/clients/judge_history.hpp"
+#include "sim/check/clients/log_order.hpp"
+#include "sim/world/world.hpp"
+
+namespace snowflk::sim {
+
+RaftChecks::RaftChecks(const WorldOptions& options, ElectionSafety election_safety)
+    : Checks(options), election_safety_(std::move(election_safety)) {
+  for (const StartingLog& log : options.start) {
+    starting_entries_ = std::max<u64>(starting_entries_, log.entry_terms.size());
+  }
+}
+
+// Causes come before their effects: two leaders, then two logs, then two states.
+void RaftChecks::check_figure3(const StepView& view) {
+  keep(election_safety_.observe(view));
+  keep(leader_completeness_.observe(view));
+  keep(log_matching_.observe(view));
+  if (view.applied != LogIndex{}) view.note_checked("state_machine_safety");
+  keep(state_machine_safety_.observe(view));
+}
+
+void RaftChecks::check_history(const World& world, bool searches) {
+  const PlainRun plain{world.history(), committed_log_, world.options(), starting_entries_};
+  keep(Finding{plain.finding()});
+  if (plain.has_calls()) judged().note("exactly_once");
+  if (std::ranges::count(plain.history().operations(), Outcome::ok, &Operation::outcome) != 0) {
+    judged().note("linearizability");
+    judged().note("acknowledged_survives");
+    if (world.options().workload.pipeline > 1) judged().note("client_order");
+  }
+  check_replies(world, plain, searches);
+}
+
+void RaftChecks::check_replies(const World& /*world*/, const PlainRun& plain, bool searches) {
+  if (!searches) return keep(judge_by_log(plain.history(), plain.log(), starting_entries_));
+  // The log already gives a verdict in linear time, so the search gets a small budget.
+  constexpr LinearLimits kSearchLimits{.steps_max = 500'000, .memo_slots_max = 1ULL << 18};
+  HistoryVerdict verdict =
+      judge_history(plain.history(), plain.log(), starting_entries_, kSearchLimits);
+  if (verdict.search_was_cut) {
+    judged().skip("history_search", SkipReason::search_limit);
+  } else if (starting_entries_ == 0) {
+    judged().note("history_search");
+  }
+  keep(std::move(verdict.finding));
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,44 @@
+// The checkers for any Raft: Figure 3 of the paper, and the history against the committed log.
+#pragma once
+
+#include "sim/check/checks.hpp"
+#include "sim/check/clients/plain_run.hpp"
+#include "sim/check/raft/election_safety.hpp"
+#include "sim/check/raft/leader_append_only.hpp"
+#include "sim/check/raft/leader_completeness.hpp"
+#include "sim/check/raft/log_matching.hpp"
+#include "sim/check/raft/promises_kept.hpp"
+#include "sim/check/raft/state_machine_safety.hpp"
+
+namespace snowflk::sim {
+
+class RaftChecks : public Checks {
+ public:
+  RaftChecks(const WorldOptions& options, ElectionSafety election_safety);
+
+  [[nodiscard]] const CommittedLog& committed_log() const { return committed_log_; }
+
+ protected:
+  void check_figure3(const StepView& view);
+  void check_history(const World& world, bool searches) final;
+  /// Checks the clients' replies against a replay of the log.
+  virtual void check_replies(const World& world, const PlainRun& plain, bool searches);
+
+  LeaderAppendOnly leader_append_only_;
+  VoteOnce vote_once_;
+  CommittedLog committed_log_;
+  u64 starting_entries_ = 0;
+
+ private:
+  ElectionSafety election_safety_;
+  LeaderCompleteness leader_completeness_;
+  LogMatching log_matching_;
+  StateMachineSafety state_machine_safety_;
+};
+
+/// REQUIRES: they are RaftChecks.
+inline const CommittedLog& committed_log_of(const Checks& checks) {
+  return dynamic_cast<const RaftChecks&>(checks).committed_log();
+}
+
+}  // namespace snowflk::sim

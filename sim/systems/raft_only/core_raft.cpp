@@ -1,0 +1,142 @@
+#include "sim/systems/raft_only/core_raft.hpp"
+
+#include <algorithm>
+
+#include "core/node/api/part_options.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+raft::Log stored_log(const LightStep& step) {
+  std::vector<raft::EntryInfo> infos;
+  for (const StoredEntry& entry : step.storage.log()) {
+    infos.push_back(info_of(entry.term, entry.command));
+    step.commands.push_back(entry.command);
+  }
+  return raft::Log{std::move(infos)};
+}
+
+}  // namespace
+
+CoreRaft::CoreRaft(const LightStep& step, Incarnation incarnation, u64 entropy)
+    : raft_(node::raft_options(step.options), step.storage.hard_state(), stored_log(step),
+            step.storage.commit_index(), Prng{entropy, step.options.self.value, 0}, step.now),
+      written_(step.storage.hard_state()),
+      last_read_{u64{step.options.self.value} << 56 | incarnation.value << 32} {
+  step.emit(node::Started{.incarnation = incarnation,
+                          .term = written_.current_term,
+                          .last_index = raft_.log().last_index(),
+                          .commit_index = raft_.commit_index()});
+}
+
+void CoreRaft::on_frame(const LightStep& step, const node::FrameReceived& input) {
+  const auto frame = wire::decode(step.options.cluster, input.frame, step.options.version);
+  if (!frame) return step.emit(node::FrameRejected{.from = input.from, .fault = frame.error()});
+  std::visit(
+      [&]<class Body>(const Body& body) {
+        if constexpr (std::is_same_v<Body, wire::AppendEntriesView>) {
+          body.copy_infos(infos_);
+          raft_.on(step.now, input.from, raft::Message{body.message}, {infos_}, out_);
+        } else if constexpr (std::is_constructible_v<raft::Message, Body>) {
+          raft_.on(step.now, input.from, raft::Message{body}, {}, out_);
+        }
+      },
+      frame->body);
+  carry_out(step, std::get_if<wire::AppendEntriesView>(&frame->body));
+}
+
+void CoreRaft::on_deadline(const LightStep& step) {
+  raft_.on_deadline(step.now, out_);
+  carry_out(step);
+}
+
+void CoreRaft::campaign(const LightStep& step) {
+  if (raft_.role() == raft::Role::leader) return;
+  raft_.campaign(step.now, out_);
+  carry_out(step);
+}
+
+void CoreRaft::propose(const LightStep& step, Bytes command) {
+  const auto size = static_cast<u32>(command.size());
+  const auto index = raft_.propose(step.now, raft::EntryKind::command, size, out_);
+  SNOWFLK_ASSERT(index.has_value());
+  step.commands.emplace_back(as_text(command));
+  carry_out(step);
+}
+
+std::optional<raft::ReadId> CoreRaft::read(const LightStep& step) {
+  last_read_.value += 1;
+  if (!raft_.read_index(step.now, last_read_, out_)) return std::nullopt;
+  carry_out(step);
+  return last_read_;
+}
+
+void CoreRaft::settle(const LightStep& step, Registers& registers) {
+  while (gate_.open(step.storage.synced_ticket())) {
+    const raft::Outgoing message = gate_.release();
+    if (message.to != step.options.self) {
+      transmit(step, message);
+      continue;
+    }
+    raft_.on(step.now, message.to, message.message, {}, out_);
+    carry_out(step);
+  }
+  for (const raft::ReadOutcome& outcome : outcomes_) registers.on_outcome(step, outcome);
+  outcomes_.clear();
+  raft_.check_invariants();
+}
+
+// Changes come first, in this order. Messages that depend on them wait until all are durable.
+void CoreRaft::carry_out(const LightStep& step, const wire::AppendEntriesView* received) {
+  if (raft_.hard_state() != written_) {
+    written_ = raft_.hard_state();
+    step.storage.begin({.hard_state = written_});
+  }
+  if (out_.truncated_from != LogIndex{}) {
+    step.commands.resize(out_.truncated_from.value - 1);
+    step.storage.begin({.first = out_.truncated_from});
+  }
+  if (out_.stored.count > 0) {
+    SNOWFLK_ASSERT(received != nullptr);
+    u32 position = 0;
+    received->for_each([&](const wire::Entry& entry) {
+      if (++position > out_.stored.skipped) step.commands.emplace_back(as_text(entry.payload));
+    });
+  }
+  if (out_.no_op != LogIndex{}) step.commands.emplace_back();
+  const raft::Log& log = raft_.log();
+  SNOWFLK_ASSERT(step.commands.size() == log.last_index().value);
+  if (step.storage.last_written() < log.last_index()) {
+    StableStorage::Write write{.first = step.storage.last_written().next()};
+    for (LogIndex index = write.first; index <= log.last_index(); index = index.next()) {
+      write.entries.push_back({log.term_at(index), step.commands[index.value - 1]});
+    }
+    step.storage.begin(std::move(write));
+  }
+  for (const raft::Event& event : out_.events) step.emit(event);
+  for (const raft::Outgoing& message : out_.messages) {
+    if (message.gate == raft::Gate::durable) {
+      gate_.hold(step.storage.ticket(), message);
+    } else {
+      transmit(step, message);
+    }
+  }
+  for (const raft::ReadOutcome& outcome : out_.reads) outcomes_.push_back(outcome);
+  out_.clear();
+}
+
+void CoreRaft::transmit(const LightStep& step, const raft::Outgoing& message) {
+  step.send(message.to, [&](wire::Sender sender, std::vector<std::byte>& out) {
+    const auto* append = std::get_if<raft::AppendEntries>(&message.message);
+    if (append == nullptr) return wire::encode(sender, message.message, out);
+    entries_.clear();
+    for (u32 i = 1; i <= append->entry_count; ++i) {
+      const LogIndex index = append->prev_log_index + i;
+      entries_.push_back(
+          {.info = raft_.log().entry(index), .payload = as_bytes(step.commands[index.value - 1])});
+    }
+    wire::encode(sender, *append, entries_, out);
+  });
+}
+
+}  // namespace snowflk::sim

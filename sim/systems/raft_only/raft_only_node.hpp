@@ -1,0 +1,48 @@
+// A light node that runs core/raft.
+#pragma once
+
+#include "sim/systems/light/light_node.hpp"
+#include "sim/systems/raft_only/core_raft.hpp"
+
+namespace snowflk::sim {
+
+class RaftOnlyNode final : public LightNode {
+ public:
+  using LightNode::LightNode;
+  [[nodiscard]] std::unique_ptr<SimNode> clone() const override {
+    return std::make_unique<RaftOnlyNode>(*this);
+  }
+  void walk(state::Visitor& visitor) const override { walk_around(visitor, core_); }
+  [[nodiscard]] const raft::Raft* raft() const override { return core_ ? &core_->raft() : nullptr; }
+
+ protected:
+  void start(const LightStep& step, Incarnation incarnation, u64 entropy) override {
+    core_.emplace(step, incarnation, entropy);
+  }
+  void on_frame(const LightStep& step, const node::FrameReceived& input) override {
+    core_->on_frame(step, input);
+  }
+  void on_deadline(const LightStep& step) override { core_->on_deadline(step); }
+  void on_campaign(const LightStep& step) override { core_->campaign(step); }
+
+  void on_request(const LightStep& step, const node::ClientRequest& request) override {
+    const auto call = register_call_in(request.command);
+    SNOWFLK_ASSERT(call.has_value());  // The scenario parser refuses other commands.
+    if (call->value) return propose(step, request, [&] { core_->propose(step, request.command); });
+    const Registers::Asker asker{.client = request.client, .request = request.request};
+    const auto id = core_->read(step);
+    if (!id) return Registers::refuse(step, asker, machine::kNoLeaderText);
+    registers().wait(
+        Registers::Read{asker, std::string{call->key}, *id, step.now + options().request_timeout});
+  }
+
+  Instant settle(const LightStep& step) override {
+    core_->settle(step, registers());
+    return core_->deadline();
+  }
+
+ private:
+  std::optional<CoreRaft> core_;
+};
+
+}  // namespace snowflk::sim

@@ -1,0 +1,65 @@
+#include "sim/systems/raft_only/raft_only_system.hpp"
+
+#include "sim/check/convergence/participants.hpp"
+#include "sim/systems/core_raft/core_checks.hpp"
+#include "sim/systems/light/light_system.hpp"
+#include "sim/systems/light/raft_convergence.hpp"
+#include "sim/systems/raft/final_reads.hpp"
+#include "sim/systems/raft/final_writes.hpp"
+#include "sim/systems/raft/find_rest.hpp"
+#include "sim/systems/raft_only/raft_only_node.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+bool core_raft_serves(scenario::RunState& run, VirtualTime limit) {
+  const WorldOptions& options = run.world.options();
+  // Logs can be equal while election timers still run from before the healing. A write resets them,
+  // and so does a round of heartbeats.
+  const bool is_quiescent =
+      anybody_is_left_out(run.world)
+          ? rests_after_write(run, limit, false)
+          : run.run_for(options.node.heartbeat_interval * 2) && find_rest(run, limit);
+  return is_quiescent && (options.workload.clients == 0 || final_reads(run, limit));
+}
+
+class RaftOnlySystem final : public LightSystem {
+ public:
+  [[nodiscard]] std::unique_ptr<SimNode> make_node(const WorldOptions& options,
+                                                   NodeId id) const override {
+    return std::make_unique<RaftOnlyNode>(options, id);
+  }
+  [[nodiscard]] std::unique_ptr<Checks> make_checks(const WorldOptions& options) const override {
+    return std::make_unique<CoreRaftChecks>(options);
+  }
+  [[nodiscard]] bool has_properties(PropertyFamily family) const override {
+    using enum PropertyFamily;
+    return family == raft || family == core_raft || family == light_raft;
+  }
+  [[nodiscard]] CommandMix commands(const WorldOptions& /*options*/) const override {
+    return CommandMix::get_and_set;
+  }
+  [[nodiscard]] bool converges(scenario::RunState& run, VirtualTime limit) const override {
+    return light_raft_converges(run, limit, core_raft_serves);
+  }
+
+  [[nodiscard]] std::string unsupported_key(std::string_view key) const override {
+    return key == "stage" || key == "waive" ? kKeyNeedsUserCode : LightSystem::unsupported_key(key);
+  }
+
+ protected:
+  [[nodiscard]] std::string unsupported_command(std::span<const std::string_view> words,
+                                                const AnyProtocol* /*user_code*/) const override {
+    if (register_call_in(encoded(words))) return {};
+    return "a protocol node takes only GET key and SET key value";
+  }
+};
+
+}  // namespace
+
+const System& raft_only_system() {
+  static const RaftOnlySystem kSystem;
+  return kSystem;
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,139 @@
+#include "sim/systems/user/user_host.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "sim/base/text/command_text.hpp"
+#include "sim/base/user/node_failure.hpp"
+#include "sim/base/user/user_frame.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+constexpr u64 kCallsPerStepMax = 100'000;
+constexpr std::size_t kSentPerStepMax = 64 << 20;
+/// No run lasts this long, and a later deadline could overflow a clock.
+constexpr Duration kLongestTimer = seconds(1'000'000'000);
+
+}  // namespace
+
+UserHost::UserHost(const AnyProtocol& code, const node::Options& options, u64 entropy)
+    : code_(&code),
+      settings_{.id = options.self.value,
+                .nodes = static_cast<u32>(options.voters.size()),
+                .election_timeout_min = protocol::Time{options.election_timeout_min.value},
+                .election_timeout_max = protocol::Time{options.election_timeout_max.value},
+                .heartbeat_interval = protocol::Time{options.heartbeat_interval.value}},
+      state_{.now = {}, .random = Prng{entropy, options.self.value, 0}} {}
+
+void UserHost::lend(const LightStep* step) {
+  step_ = step;
+  calls_ = 0;
+  answer_.clear();
+  if (step != nullptr) state_.now = step->now;
+}
+
+void UserHost::note(std::string_view call, std::string_view word, std::string_view bytes) {
+  answer_ += call;
+  for (const std::string_view part : {word, bytes}) {
+    if (!part.empty()) (answer_ += ' ') += part;
+  }
+  answer_ += "; ";
+}
+
+void UserHost::object(std::string what) { object(against_interface(std::move(what))); }
+
+void UserHost::object(Violation violation) {
+  if (!objection_) objection_ = std::move(violation);
+}
+
+bool UserHost::takes_call() {
+  if (step_ == nullptr || objection_) return false;
+  if (++calls_ <= kCallsPerStepMax) return true;
+  object(fmt::format("sends or writes more than {} times in one call", kCallsPerStepMax));
+  return false;
+}
+
+u64 UserHost::random(u64 bound) {
+  if (bound != 0) return state_.random.below(bound);
+  object("asks for a random number below 0");
+  return 0;
+}
+
+void UserHost::wake_at(protocol::Time deadline) {
+  const Instant wanted{deadline.count()};
+  state_.deadline = wanted > state_.now + kLongestTimer ? kNever : std::max(wanted, state_.now);
+}
+
+std::optional<u32> UserHost::place_of_message(std::string_view name) {
+  const auto known = std::ranges::find(code_->messages, name);
+  if (known != code_->messages.end()) return static_cast<u32>(known - code_->messages.begin());
+  std::string shown;
+  append_value(shown, name);
+  object(fmt::format("sends {}, which is not in {}", shown,
+                     code_->command.empty() ? code_->name + "::messages" : "its greeting"));
+  return std::nullopt;
+}
+
+void UserHost::send(u32 to, std::string_view name, std::string_view bytes) {
+  const auto place = takes_call() ? place_of_message(name) : std::nullopt;
+  if (!place) return;
+  if (to == settings_.id) {
+    const char* const hint = " (a node in global variables needs --process-per-start)";
+    return object(fmt::format("sends {} to itself{}", name, code_->command.empty() ? "" : hint));
+  }
+  if (to < 1 || to > settings_.nodes) {
+    return object(
+        fmt::format("sends {} to node {}, but the ids are 1 to {}", name, to, settings_.nodes));
+  }
+  if (step_->effects.arena.size() + bytes.size() > kSentPerStepMax) {
+    return object(fmt::format("sends more than {} MiB in one call", kSentPerStepMax >> 20));
+  }
+  note("send " + std::to_string(to), name, bytes);
+  step_->send(NodeId{to}, [&](wire::Sender sender, std::vector<std::byte>& out) {
+    append_user_frame(sender, {.place = *place, .name = name, .bytes = bytes}, out);
+  });
+}
+
+std::optional<StableStorage::Write> UserHost::write_of(u64 first,
+                                                       std::span<const protocol::Entry> entries) {
+  if (!takes_call()) return std::nullopt;
+  const u64 last = step_->storage.last_written().value;
+  if (first < 1 || first > last + 1) {
+    object(fmt::format("writes entries from index {} on, but {}", first,
+                       first == 0 ? "indexes begin at 1"
+                                  : fmt::format("the log that it has written ends at {}", last)));
+    return std::nullopt;
+  }
+  note("entries from " + std::to_string(first), "on:", std::to_string(entries.size()));
+  StableStorage::Write write{.first = LogIndex{first}};
+  if (first_written_ == LogIndex{} || write.first < first_written_) first_written_ = write.first;
+  for (const protocol::Entry& entry : entries) {
+    write.entries.push_back({Term{entry.term}, entry.command});
+  }
+  return write;
+}
+
+void UserHost::store_vote(u64 term, u32 vote) {
+  if (!takes_call()) return;
+  note("store_vote " + std::to_string(term), std::to_string(vote));
+  step_->storage.store({.hard_state = {Term{term}, NodeId{vote}}});
+}
+
+u64 UserHost::write_vote(u64 term, u32 vote) {
+  if (!takes_call()) return 0;
+  note("write_vote " + std::to_string(term), std::to_string(vote));
+  return step_->storage.begin({.hard_state = {Term{term}, NodeId{vote}}});
+}
+
+void UserHost::store_entries(u64 first, std::span<const protocol::Entry> entries) {
+  if (auto write = write_of(first, entries)) step_->storage.store(*std::move(write));
+}
+
+u64 UserHost::write_entries(u64 first, std::span<const protocol::Entry> entries) {
+  auto write = write_of(first, entries);
+  return write ? step_->storage.begin(*std::move(write)) : 0;
+}
+
+}  // namespace snowflk::sim

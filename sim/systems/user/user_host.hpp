@@ -1,0 +1,74 @@
+// The protocol::Host that a user's Raft calls. It validates each call, and turns it into an effect
+// or a write.
+#pragma once
+
+#include <string>
+#include <utility>
+
+#include "sim/base/violation.hpp"
+#include "sim/systems/light/light_step.hpp"
+#include "snowflk/protocol.hpp"
+
+namespace snowflk::sim {
+
+class UserHost final : public protocol::Host {
+ public:
+  /// What outlasts a step.
+  struct State {
+    Instant now;
+    Instant deadline = kNever;
+    Prng random;
+    SNOWFLK_STATE(now, deadline, random);
+  };
+
+  UserHost(const AnyProtocol& code, const node::Options& options, u64 entropy);
+
+  /// Null: the step is over. Calls then have no effect, like those of a process that has crashed.
+  void lend(const LightStep* step);
+  void end_timer() { state_.deadline = kNever; }
+  void rewind(const State& earlier) { state_ = earlier; }
+  /// What it has sent and written since lend(), each followed by "; ".
+  [[nodiscard]] const std::string& answer() const { return answer_; }
+  /// The first index that was written since the last call; 0: none.
+  LogIndex take_first_written() { return std::exchange(first_written_, {}); }
+  /// The first wrong call. Its sentence follows "node 2".
+  [[nodiscard]] const std::optional<Violation>& objection() const { return objection_; }
+  [[nodiscard]] const State& state() const { return state_; }
+
+  [[nodiscard]] const protocol::Settings& settings() const override { return settings_; }
+  [[nodiscard]] protocol::Time now() const override { return protocol::Time{state_.now.value}; }
+  u64 random(u64 bound) override;
+  void wake_at(protocol::Time deadline) override;
+  void send(u32 to, std::string_view name, std::string_view bytes) override;
+  void store_vote(u64 term, u32 vote) override;
+  void store_entries(u64 first, std::span<const protocol::Entry> entries) override;
+  u64 write_vote(u64 term, u32 vote) override;
+  u64 write_entries(u64 first, std::span<const protocol::Entry> entries) override;
+
+  // The host of a store builds on these.
+  /// False: a call has no effect now.
+  [[nodiscard]] bool takes_call();
+  /// REQUIRES: it is lent.
+  [[nodiscard]] const LightStep& step() const { return *step_; }
+  /// Adds a call to answer().
+  void note(std::string_view call, std::string_view word, std::string_view bytes = {});
+  /// They do not throw, because the caller may be a library in C.
+  void object(std::string what);
+  void object(Violation violation);
+  /// It objects to a name that the nodes have not declared.
+  std::optional<u32> place_of_message(std::string_view name);
+
+ private:
+  std::optional<StableStorage::Write> write_of(u64 first, std::span<const protocol::Entry> entries);
+
+  const AnyProtocol* code_;
+  protocol::Settings settings_;
+  State state_;
+  const LightStep* step_ = nullptr;
+  u64 calls_ = 0;  // in this step
+  LogIndex first_written_;
+  std::optional<Violation> objection_;
+  std::string answer_;
+};
+
+}  // namespace snowflk::sim

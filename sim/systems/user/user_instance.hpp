@@ -1,0 +1,70 @@
+// The user's object of one incarnation, with its host. A call that goes wrong becomes a finding.
+//
+// If the object cannot be copied, a copy of this class has none at first. At its first call it
+// starts a new one, and repeats all calls so far.
+#pragma once
+
+#include <functional>
+#include <memory>
+
+#include "sim/base/step_view.hpp"
+#include "sim/base/user/user_call.hpp"
+#include "sim/systems/user/user_host.hpp"
+
+namespace snowflk::sim {
+
+/// What differs between the interfaces that a user's code can implement.
+class UserBinding {
+ public:
+  virtual std::unique_ptr<AnyServer> start_server(UserHost& host) = 0;
+  /// Passes on a client's command.
+  virtual void submit(AnyServer& server, UserHost& host, const UserCall& call) = 0;
+  /// Adds to a finished call what the server now reports of itself.
+  virtual void read_status(const AnyServer& /*server*/, UserCall& /*call*/) {}
+  /// Calls `repeat`, and hides from the world what the repeated calls do.
+  virtual Finding while_repeating(const std::function<Finding()>& repeat) { return repeat(); }
+
+  UserBinding& operator=(const UserBinding&) = delete;
+
+ protected:
+  UserBinding() = default;
+  UserBinding(const UserBinding&) = default;
+  ~UserBinding() = default;
+};
+
+/// It never moves, because the user's object may keep its Host.
+class UserInstance {
+ public:
+  UserInstance(const LightStep& step, u64 entropy, const AnyProtocol& code);
+  UserInstance(const UserInstance& other);
+  UserInstance& operator=(const UserInstance&) = delete;
+  ~UserInstance() { destroy(); }
+
+  /// Makes the call, and adds its result to it. REQUIRES: the first one is a start, and none
+  /// follows a finding or destroy(). A finding's sentence follows "node 2".
+  Finding call(UserBinding& binding, const LightStep& step, UserCall& call, std::string& printed);
+  /// REQUIRES: it follows a call without a finding.
+  Finding look(const std::function<Finding(const AnyServer&)>& at);
+  void destroy();
+
+  [[nodiscard]] UserHost& host() { return host_; }
+  [[nodiscard]] const UserHost& host() const { return host_; }
+
+ private:
+  template <class Call>
+  Finding guarded(const char* place, const Call& call);
+  Finding perform(UserBinding& binding, const LightStep& step, UserCall& call,
+                  std::string& printed);
+  Finding dispatch(UserBinding& binding, const UserCall& call);
+  Finding repeat_calls(UserBinding& binding, const LightStep& step);
+
+  const AnyProtocol* code_;
+  UserHost host_;
+  std::unique_ptr<AnyServer> server_;
+  // These three serve only an object that cannot be copied.
+  UserHost::State first_state_;
+  std::shared_ptr<const StableStorage> first_storage_;
+  UserCalls calls_;
+};
+
+}  // namespace snowflk::sim

@@ -1,0 +1,118 @@
+#include "sim/systems/user/user_node.hpp"
+
+#include <fmt/format.h>
+
+#include "sim/base/text/printable.hpp"
+#include "sim/base/user/step_marks.hpp"
+#include "sim/base/user/user_frame.hpp"
+#include "sim/base/user/user_hook.hpp"
+#include "sim/world/world.hpp"
+#include "snowflk/replicated.hpp"
+
+namespace snowflk::sim {
+
+void UserNode::start(const LightStep& step, Incarnation /*incarnation*/, u64 entropy) {
+  instance_.emplace(step, entropy, *code_);
+  reported_ = 0;
+  failure_.reset();
+  call(step, {.kind = UserCall::Kind::start});
+}
+
+void UserNode::crash(const Host& host, Unsynced unsynced, Traps& traps) {
+  LightNode::crash(host, unsynced, traps);
+  step_marks() = step_marks() + 1;  // The user's destructor may hang.
+  if (instance_) instance_->destroy();
+  step_marks() = step_marks() + 1;
+}
+
+void UserNode::step(const node::Now& now, const node::Input& input, node::Effects& effects) {
+  calls_.clear();
+  printed_.clear();
+  LightNode::step(now, input, effects);
+}
+
+void UserNode::call(const LightStep& step, UserCall call) {
+  if (failure_) return;
+  std::string printed;
+  failure_ = instance_->call(*this, step, calls_.emplace_back(std::move(call)), printed);
+  printed_ += printed;
+}
+
+void UserNode::inspect(const std::function<Finding(const AnyServer&)>& reader) {
+  if (!failure_) failure_ = instance_->look(reader);
+}
+
+void UserNode::on_frame(const LightStep& step, const node::FrameReceived& input) {
+  const auto message = user_message_in(input.frame);
+  if (!message) {
+    return step.emit(node::FrameRejected{.from = input.from, .fault = wire::FrameFault::checksum});
+  }
+  call(step, {.kind = UserCall::Kind::message,
+              .number = input.from.value,
+              .name = code_->messages.at(message->place),
+              .bytes = std::string{message->bytes}});
+  after_calls(step, input.from);
+}
+
+void UserNode::on_deadline(const LightStep& step) {
+  if (step.now < user_host().state().deadline) return;
+  call(step, {.kind = UserCall::Kind::timeout});
+  after_calls(step, {});
+}
+
+Instant UserNode::settle(const LightStep& step) {
+  const u64 before = reported_;
+  while (reported_ < step.storage.synced_ticket()) {
+    call(step, {.kind = UserCall::Kind::written, .number = ++reported_});
+  }
+  // The events of a step describe the log at its end, so this happens only once.
+  if (before != step.storage.synced_ticket()) after_calls(step, {});
+  return user_host().state().deadline;
+}
+
+void UserNode::after_step(World& world, const node::Effects& effects) {
+  // If each message is answered by several, their number grows until the memory is full.
+  constexpr std::size_t kScheduledMax = 100'000;
+  Finding found = failure_;
+  if (!found && world.schedule().size() > kScheduledMax && !effects.sends.empty()) {
+    found = Violation{.property = "message_storm",
+                      .kind = ViolationKind::liveness,
+                      .sentence = fmt::format("sends {}, while {} messages are under way",
+                                              frame_name(effects.sends[0].frame), kScheduledMax)};
+  }
+  if (!found) return;
+  found->sentence = fmt::format("node {} {} (at {})", options().self.value, found->sentence,
+                                text_of(Instant{world.now().value}));
+  world.report(*found);
+}
+
+void note_user_properties(const StepView& view) {
+  view.note_checked("message_storm");
+  view.note_checked("interface");
+  view.note_checked("no_exception");
+}
+
+void UserNode::walk(state::Visitor& visitor) const {
+  walk_around(visitor, false);  // It has no core/raft.
+  if (!instance_) return;
+  walk_shown(visitor);
+  state::walk_member<true>(visitor, "host", instance_->host().state());
+}
+
+StepNotes UserNode::notes(const StepRecord& record) const {
+  if (!record.stepped) return {};
+  return {.printed = printable_lines(printed_), .failure = failure_ ? failure_->sentence : ""};
+}
+
+std::optional<std::string> UserNode::describe_message(Bytes frame) const {
+  constexpr std::size_t kBytesMax = 300;
+  const auto message = user_message_in(frame);
+  if (!message) return std::nullopt;
+  const UserHook hook{"describe()"};
+  std::string text;
+  const auto thrown = snowflk::detail::text_thrown_by(
+      [&] { text = code_->describe(message->name, message->bytes); });
+  return printable(thrown ? "describe() throws: " + *thrown : text, kBytesMax);
+}
+
+}  // namespace snowflk::sim

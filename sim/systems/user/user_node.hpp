@@ -1,0 +1,57 @@
+// A light node that runs a user's code. It turns the node's inputs into calls.
+#pragma once
+
+#include "sim/systems/light/light_node.hpp"
+#include "sim/systems/user/user_instance.hpp"
+
+namespace snowflk::sim {
+
+class UserNode : public LightNode, protected UserBinding {
+ public:
+  UserNode(const WorldOptions& world, NodeId id) : LightNode(world, id), code_(world.user_code) {}
+
+  void crash(const Host& host, Unsynced unsynced, Traps& traps) override;
+  void step(const node::Now& now, const node::Input& input, node::Effects& effects) override;
+  /// Reports a node with which the world cannot continue, even without checkers.
+  void after_step(World& world, const node::Effects& effects) override;
+  void append_calls(std::vector<UserCall>& all) const override {
+    all.insert(all.end(), calls_.begin(), calls_.end());
+  }
+  void walk(state::Visitor& visitor) const override;
+  [[nodiscard]] StepNotes notes(const StepRecord& record) const override;
+  [[nodiscard]] std::optional<std::string> describe_message(Bytes frame) const override;
+
+ protected:
+  void start(const LightStep& step, Incarnation incarnation, u64 entropy) override;
+  void on_frame(const LightStep& step, const node::FrameReceived& input) override;
+  void on_deadline(const LightStep& step) override;
+  /// Reports the writes that have completed.
+  Instant settle(const LightStep& step) override;
+
+  /// Follows the calls for one input. `from`: the sender, if that was a message.
+  virtual void after_calls(const LightStep& /*step*/, NodeId /*from*/) {}
+  /// The simulator cannot see inside the user's object, so this walks what the object has shown.
+  virtual void walk_shown(state::Visitor& visitor) const = 0;
+
+  // After a failure, these two do nothing.
+  void call(const LightStep& step, UserCall call);
+  void inspect(const std::function<Finding(const AnyServer&)>& reader);
+
+  [[nodiscard]] const AnyProtocol& code() const { return *code_; }
+  [[nodiscard]] UserHost& user_host() { return instance_->host(); }
+  [[nodiscard]] std::span<const UserCall> calls() const { return calls_; }
+
+ private:
+  const AnyProtocol* code_;
+  std::optional<UserInstance> instance_;
+  u64 reported_ = 0;  // the last write that on_written() got
+  Finding failure_;   // Its message follows "node 2".
+  // Of the last step:
+  std::vector<UserCall> calls_;
+  std::string printed_;
+};
+
+/// Counts the properties that each step of a UserNode checks.
+void note_user_properties(const StepView& view);
+
+}  // namespace snowflk::sim

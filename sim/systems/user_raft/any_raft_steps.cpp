@@ -1,0 +1,179 @@
+#include "sim/systems/user_raft/any_raft_steps.hpp"
+
+#include <bit>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "sim/systems/user_raft/user_raft_node.hpp"
+#include "sim/world/world.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+const StableStorage& storage_of(const World& world, NodeId node) {
+  return world.host(node).node->as<UserRaftNode>().storage();
+}
+
+template <class Holds>
+u32 nodes_where(const World& world, const Holds& holds) {
+  u32 set = 0;
+  for (u32 id = 1; id <= world.size(); ++id) set |= holds(NodeId{id}) ? set_of(NodeId{id}) : 0;
+  return set;
+}
+
+/// "2 of 5 nodes (n1, n4)"
+std::string share_text(const World& world, u32 set) {
+  std::vector<std::string> names;
+  for (const NodeId node : world.nodes()) {
+    if ((set & set_of(node)) != 0) names.push_back('n' + text_of(node));
+  }
+  if (names.empty()) return "no node";
+  return fmt::format("only {} of {} nodes ({})", names.size(), world.size(),
+                     fmt::join(names, ", "));
+}
+
+u32 storing(const World& world, LogIndex index, Term term) {
+  return nodes_where(world, [&](NodeId node) {
+    const auto log = storage_of(world, node).log();
+    return index.value <= log.size() && log[index.value - 1].term == term;
+  });
+}
+
+u32 holding(const World& world, LogIndex index, Term term) {
+  return storing(world, index, term) | nodes_where(world, [&](NodeId node) {
+           const auto raft = world.host(node).node->view();
+           return raft && raft->log->contains(index, term);
+         });
+}
+
+Violation wrong_step(const char* property, const StepView& view, const std::string& what,
+                     const char* rule = "") {
+  return {.property = property,
+          .sentence = fmt::format("node {} {} (at {})", view.node.value, what, text_of(view.at)),
+          .rule = rule};
+}
+
+}  // namespace
+
+std::vector<Violation> AnyRaftSteps::observe(const World& world, const StepView& view) {
+  std::vector<Violation> found;
+  const auto add = [&](Finding finding) {
+    if (finding) found.push_back(*std::move(finding));
+  };
+  if (!view.voted_for.nobody()) add(voted(world, view));
+  std::vector<Term>& log = logs_[view.node.value - 1];
+  for_each_event(view, Overloaded{[&](const node::Started&) { log.clear(); },
+                                  [&](const raft::BecameLeader&) { add(elected(world, view)); },
+                                  [&](const raft::CommitAdvanced&) { add(committed(world, view)); },
+                                  [&](const raft::LogTruncated& cut) {
+                                    if (cut.from.value > log.size()) return;
+                                    add(truncated(world, view, cut.from));
+                                    log.resize(cut.from.value - 1);
+                                  },
+                                  [](const auto&) {}});
+  while (log.size() < view.log->last_index().value) {
+    log.push_back(view.log->term_at(LogIndex{log.size() + 1}));
+  }
+  commit_ = std::max(commit_, view.commit);
+  return found;
+}
+
+Finding AnyRaftSteps::voted(const World& world, const StepView& view) {
+  Candidacy& candidacy = candidacies_[{view.term, view.voted_for}];
+  if ((candidacy.voters & set_of(view.node)) != 0) return std::nullopt;
+  candidacy.voters |= set_of(view.node);
+  LogIndex last = view.log->last_index();
+  if (view.voted_for == view.node) candidacy.log_end = Position{view.log->last_term(), last};
+  // Some Rafts note the leader of a term as their vote. A scenario may give a vote to start with.
+  if (view.voted_for == view.node || !candidacy.log_end || candidacy.has_won || view.booted) {
+    return std::nullopt;
+  }
+  // A voter has promised nothing about entries that it is still writing.
+  const StableStorage& storage = storage_of(world, view.node);
+  if (storage.last_written() != LogIndex{}) last = std::min(last, storage.durable_index());
+  const Position own{view.log->term_at(last), last};
+  view.note_checked("election_restriction");
+  if (*candidacy.log_end >= own) return std::nullopt;
+  const auto& [term, index] = *candidacy.log_end;
+  return wrong_step(
+      "election_restriction", view,
+      fmt::format("has {}, but votes in term {} for node {}, whose log {}",
+                  entry_text(own.index, own.term), view.term.value, view.voted_for.value,
+                  index == LogIndex{} ? "is empty" : "ends with " + entry_text(index, term)));
+}
+
+Finding AnyRaftSteps::elected(const World& world, const StepView& view) {
+  Candidacy& candidacy = candidacies_[{view.term, view.node}];
+  if (std::exchange(candidacy.has_won, true) || !candidacy.log_end || view.booted) {
+    return std::nullopt;
+  }
+  view.note_checked("elected_by_majority");
+  const std::string leads = fmt::format("leads term {}, but", view.term.value);
+  if (!world.is_majority(candidacy.voters)) {
+    return wrong_step(
+        "elected_by_majority", view,
+        fmt::format("{} {} voted for it in that term", leads, share_text(world, candidacy.voters)));
+  }
+  if (storage_of(world, view.node).hard_state().current_term == Term{}) return std::nullopt;
+  // The leader may count its own vote while it writes it: it stores no entry before that.
+  const u32 bound = candidacy.voters & nodes_where(world, [&](NodeId voter) {
+                      const auto& [term, vote] = storage_of(world, voter).hard_state();
+                      return term > view.term || (term == view.term && !vote.nobody()) ||
+                             (voter == view.node && view.writes_pending);
+                    });
+  if (world.is_majority(bound)) return std::nullopt;
+  return wrong_step(
+      "vote_once", view,
+      fmt::format("{} {} stored a vote for it, so after a crash node {} could vote "
+                  "again in that term",
+                  leads, share_text(world, bound), std::countr_zero(candidacy.voters & ~bound) + 1),
+      "not-stored");
+}
+
+Finding AnyRaftSteps::committed(const World& world, const StepView& view) const {
+  if (view.role != raft::Role::leader || view.commit <= commit_) return std::nullopt;
+  const Term term = view.log->term_at(view.commit);
+  const auto commits = [&](const std::string& but) {
+    return fmt::format("leads term {} and commits {}, but {}", view.term.value,
+                       entry_text(view.commit, term), but);
+  };
+  const bool stores = nodes_where(world, [&](NodeId node) {
+                        return storage_of(world, node).last_written() != LogIndex{};
+                      }) != 0;
+  const u32 holders = holding(world, view.commit, term);
+  const u32 keepers = stores ? storing(world, view.commit, term) : holders;
+  view.note_checked("committed_is_stored");
+  if (!world.is_majority(keepers)) {
+    return wrong_step("committed_is_stored", view,
+                      commits((stores ? "it is stored on " : "it is in the log of ") +
+                              share_text(world, keepers)));
+  }
+  view.note_checked("commit_restriction");
+  if (term == view.term || std::cmp_equal(std::popcount(holders), world.size())) {
+    return std::nullopt;
+  }
+  // Its commit index may lag behind an entry of its own term that a majority has.
+  LogIndex own = view.commit;
+  while (own < view.log->last_index() && view.log->term_at(own) != view.term) own = own.next();
+  if (world.is_majority(holding(world, own, view.term))) return std::nullopt;
+  return wrong_step("commit_restriction", view,
+                    commits(fmt::format("node {} lacks it, and no majority has an entry of term {}",
+                                        std::countr_one(holders) + 1, view.term.value)));
+}
+
+Finding AnyRaftSteps::truncated(const World& world, const StepView& view, LogIndex from) const {
+  if (view.heard_from.nobody()) return std::nullopt;
+  const auto leader = world.host(view.heard_from).node->view();
+  if (!leader || leader->role != raft::Role::leader || leader->term != view.term) {
+    return std::nullopt;
+  }
+  view.note_checked("only_conflicts_removed");
+  const Term term = logs_[view.node.value - 1][from.value - 1];
+  if (!leader->log->contains(from, term) || view.log->contains(from, term)) return std::nullopt;
+  return wrong_step("only_conflicts_removed", view,
+                    fmt::format("removes {}, although its leader, node {}, has the same entry",
+                                entry_text(from, term), view.heard_from.value));
+}
+
+}  // namespace snowflk::sim

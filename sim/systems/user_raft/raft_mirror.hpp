@@ -1,0 +1,41 @@
+// A copy of what a user's Raft says of itself. The differences after each call become the events
+// that core/raft would report, so the same checks, stories and pages work for both.
+#pragma once
+
+#include "sim/base/raft_view.hpp"
+#include "sim/base/step_view.hpp"
+#include "sim/systems/light/light_step.hpp"
+#include "snowflk/protocol.hpp"
+
+namespace snowflk::sim {
+
+/// A finding is a state that no Raft can have. Its sentence follows "node 2".
+class RaftMirror {
+ public:
+  Finding start(const LightStep& step, const AnyServer& server, Incarnation incarnation);
+  /// `from`: the sender of the message that the call took. `written`: the first index that the
+  /// call wrote. Each may be 0.
+  Finding update(const LightStep& step, const AnyServer& server, NodeId from, LogIndex written);
+
+  [[nodiscard]] RaftView view() const { return {role_, term_, vote_, leader_, commit_, &log_}; }
+
+ private:
+  [[nodiscard]] Finding judge(const LightStep& step, const protocol::Status& status) const;
+  /// Returns whether it has become leader.
+  bool take_role(const LightStep& step, const protocol::Status& status, NodeId from);
+  LogIndex last_unchanged(const LightStep& step, const AnyServer& server,
+                          const protocol::Status& status, LogIndex written);
+  Finding read_up_to(const LightStep& step, const AnyServer& server, LogIndex last);
+
+  raft::Role role_ = raft::Role::follower;
+  Term term_;
+  NodeId vote_;
+  NodeId leader_;
+  LogIndex commit_;
+  raft::Log log_;
+  u64 turn_ = 0;           // the index that was last compared in turn
+  protocol::Entry entry_;  // reused
+  SNOWFLK_STATE(role_, term_, vote_, leader_, commit_, log_, turn_, SNOWFLK_NOT_STATE(entry_));
+};
+
+}  // namespace snowflk::sim

@@ -1,0 +1,44 @@
+// A node that runs a user's Raft. The simulator sees what it does, but never why.
+#pragma once
+
+#include "sim/systems/user/user_node.hpp"
+#include "sim/systems/user_raft/raft_mirror.hpp"
+
+namespace snowflk::sim {
+
+class UserRaftNode final : public UserNode {
+ public:
+  using UserNode::UserNode;
+  [[nodiscard]] std::unique_ptr<SimNode> clone() const override {
+    return std::make_unique<UserRaftNode>(*this);
+  }
+  [[nodiscard]] std::optional<RaftView> view() const override {
+    return mirror_ ? std::optional{mirror_->view()} : std::nullopt;
+  }
+  void complete_view(StepView& seen) const override {
+    seen.writes_pending = storage().synced_ticket() < storage().ticket();
+  }
+  /// For the events whose usual phrase gives a reason.
+  [[nodiscard]] std::optional<std::string> describe_event(const raft::Event& event) const override;
+
+ protected:
+  void start(const LightStep& step, Incarnation incarnation, u64 entropy) override;
+  void on_request(const LightStep& step, const node::ClientRequest& request) override;
+  void after_calls(const LightStep& step, NodeId from) override;
+  void walk_shown(state::Visitor& visitor) const override {
+    state::walk_member<true>(visitor, "raft", *mirror_);
+  }
+
+  std::unique_ptr<AnyServer> start_server(UserHost& host) override;
+  void submit(AnyServer& server, UserHost& host, const UserCall& made) override {
+    server.on_proposal(host, made.bytes);
+  }
+  void read_status(const AnyServer& server, UserCall& made) override {
+    made.status = server.status();
+  }
+
+ private:
+  std::optional<RaftMirror> mirror_;
+};
+
+}  // namespace snowflk::sim

@@ -1,0 +1,88 @@
+#include "sim/systems/user_raft/user_raft_system.hpp"
+
+#include "sim/base/octaves.hpp"
+#include "sim/swarm/subjects/subjects.hpp"
+#include "sim/systems/light/raft_convergence.hpp"
+#include "sim/systems/raft/final_writes.hpp"
+#include "sim/systems/user_raft/user_raft_checks.hpp"
+#include "sim/systems/user_raft/user_raft_node.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+bool user_raft_serves(scenario::RunState& run, VirtualTime limit) {
+  return rests_after_write(run, limit, true);
+}
+
+class UserRaftSystem final : public UserSystem {
+ public:
+  [[nodiscard]] std::unique_ptr<SimNode> make_node(const WorldOptions& options,
+                                                   NodeId id) const override {
+    return std::make_unique<UserRaftNode>(options, id);
+  }
+  [[nodiscard]] std::unique_ptr<Checks> make_checks(const WorldOptions& options) const override {
+    return std::make_unique<UserRaftChecks>(options);
+  }
+  [[nodiscard]] bool has_properties(PropertyFamily family) const override {
+    using enum PropertyFamily;
+    return family == raft || family == light_raft || family == user_code || family == user_raft;
+  }
+  [[nodiscard]] CommandMix commands(const WorldOptions& /*options*/) const override {
+    return CommandMix::set;
+  }
+  void restrict_options(WorldOptions& options) const override {
+    UserSystem::restrict_options(options);
+    options.workload.readers = 0;
+  }
+
+  // With the rules of Figure 2 alone, a node that is heard but hears nobody can stop a cluster.
+  [[nodiscard]] std::vector<LeftOut> draw_left_out(World& world) const override {
+    using enum LastingFault;
+    return draw_minority(world, {disk_full, disk_stalled, deaf});
+  }
+  [[nodiscard]] bool converges(scenario::RunState& run, VirtualTime limit) const override {
+    return light_raft_converges(run, limit, user_raft_serves);
+  }
+
+  [[nodiscard]] SearchTuning tuning() const override {
+    SearchTuning tuning = UserSystem::tuning();
+    // Without pre-votes, free timers fill the run with elections that nobody hears.
+    tuning.shrinks_timers = false;
+    return tuning;
+  }
+
+  /// Leaders are deposed and come back. A user's Raft may append no no-ops, so its logs diverge
+  /// only if clients write to each leader. Other faults would end most of these leader changes
+  /// early.
+  void apply_profile(u32 number, WorldOptions& options) const override {
+    Prng prng = stream_of(number, 0, Stream::hunt);
+    options = swarm::calmed(options);
+    options.nodes = prng.chance({1, 4}) ? 3 : 5;
+    options.faults.coup_every = octaves(prng, milliseconds(700), seconds(2));
+    WorkloadOptions& workload = options.workload;
+    workload.clients = 3;
+    workload.loyal_ppm = 0;
+    workload.operations = 200;
+    workload.think_mean = workload.timeout = octaves(prng, milliseconds(50), milliseconds(200));
+  }
+
+  // It need not report its pre-votes.
+  [[nodiscard]] bool reports_election_timeouts() const override { return false; }
+
+ protected:
+  [[nodiscard]] std::string unsupported_command(std::span<const std::string_view> words,
+                                                const AnyProtocol* user_code) const override {
+    const std::vector<std::byte> command = encoded(words);
+    const auto call = register_call_in(command);
+    return call && call->value ? "" : user_code->name + " takes only SET key value";
+  }
+};
+
+}  // namespace
+
+const UserSystem& user_raft_system() {
+  static const UserRaftSystem kSystem;
+  return kSystem;
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,10 @@
+// The system of a user's Raft (snowflk/protocol.hpp).
+#pragma once
+
+#include "sim/systems/user/user_system.hpp"
+
+namespace snowflk::sim {
+
+const UserSystem& user_raft_system();
+
+}  // namespace snowflk::sim

@@ -1,0 +1,83 @@
+#include "sim/systems/user_store/claim_watch.hpp"
+
+#include <bit>
+
+#include "sim/systems/user_store/claimed_faults.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+bool is_in_time(const stores::Survives& survives, Duration taken) {
+  return !bounds_delay(survives) || taken.value <= survives.delay.count();
+}
+
+}  // namespace
+
+void ClaimWatch::require(bool holds, std::string_view claim) {
+  if (!holds && exceeded_.empty()) exceeded_ = claim;
+}
+
+void ClaimWatch::watch_nodes(const World& world, const StepRecord& record) {
+  const stores::Survives& survives = fault_model_of(world.options());
+  require(!record.stopped || may_crash(world, record.node), "down");
+  require(survives.clock_jumps || !std::holds_alternative<ClockJumped>(record.what), "clock_jumps");
+  u32 for_good = 0;
+  for (const Host& at : world.lives().hosts()) {
+    for_good += at.lasting == LastingFault::none ? 0 : 1;
+    require(survives.restarts || at.starts <= 1, "restarts");
+    require(std::abs(at.clock.drift_ppm()) <= i64{survives.drift_ppm}, "drift_ppm");
+    // A timer that a script holds back is as late as after a pause.
+    const auto [due, was_held] =
+        std::exchange(timers_[at.id], {at.running ? at.deadline : kNever, at.timers_held});
+    const bool is_late =
+        (was_held || at.timers_held) && at.clock.monotonic(world.now()) - milliseconds(1) > due;
+    require(may_pause(survives) || !(at.paused || is_late), "pauses");
+  }
+  require(for_good <= down_for_good_max(survives, world.size()), "down_for_good");
+}
+
+void ClaimWatch::watch_arrival(const World& world, const StepRecord& record, Link& link) {
+  const stores::Survives& survives = fault_model_of(world.options());
+  const u64 frame = frame_hash(record.bytes) + record.cause.value;
+  const bool repeats = std::exchange(link.last_frame, frame) == frame;
+  std::vector<Sent>& all = link.under_way;
+  const auto sent = std::ranges::find(all, frame, &Sent::frame);
+  if (sent == all.end()) return require(repeats || survives.reordering, "reordering");
+  require(is_in_time(survives, world.now() - sent->at), "delay");
+  if (survives.reordering) return static_cast<void>(all.erase(sent));
+  const auto is_missed = [&](const Sent& earlier) {
+    return earlier.is_owed && earlier.start == sent->start;
+  };
+  require(survives.loss || std::none_of(all.begin(), sent, is_missed), "loss");
+  all.erase(all.begin(), sent + 1);
+}
+
+void ClaimWatch::watch_link(const World& world, NodeId from, NodeId to, Link& link) {
+  const stores::Survives& survives = fault_model_of(world.options());
+  const bool is_down = !world.is_up(to) && world.host(to).starts != 0;
+  if (is_down && !survives.restarts) link.under_way.clear();
+  for (Sent& sent : link.under_way) {
+    sent.is_owed = sent.is_owed && !is_down;
+    const bool may_be_lost =
+        !sent.is_owed || !world.is_up(from) || sent.start != world.host(from).starts;
+    require(may_be_lost || is_in_time(survives, world.now() - sent.at), "delay");
+  }
+}
+
+void ClaimWatch::observe(const World& world, const StepRecord& record) {
+  const stores::Survives& survives = fault_model_of(world.options());
+  if (!exceeded_.empty()) return;
+  watch_nodes(world, record);
+  if (survives.reordering && !bounds_delay(survives)) return;
+  if (const auto* frame = std::get_if<FrameDelivered>(&record.what)) {
+    watch_arrival(world, record, links_[{frame->from, record.node}]);
+  }
+  for (const node::Send& send : std::span{record.effects->sends}.first(record.notes.size())) {
+    links_[{record.node, send.to}].under_way.push_back(
+        {frame_hash(send.frame) + record.event.value, record.at, world.host(record.node).starts});
+  }
+  if (survives.loss) return;
+  for (auto& [ends, link] : links_) watch_link(world, ends.first, ends.second, link);
+}
+
+}  // namespace snowflk::sim

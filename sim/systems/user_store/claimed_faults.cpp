@@ -1,0 +1,39 @@
+#include "sim/systems/user_store/claimed_faults.hpp"
+
+#include <bit>
+
+#include "sim/systems/user_store/store_node.hpp"
+
+namespace snowflk::sim {
+
+u32 nodes_down(const World& world) {
+  u32 down = 0;
+  for (const Host& at : world.lives().hosts()) {
+    if (at.running ? front_of(at).recovers : at.starts != 0) down |= set_of(at.id);
+  }
+  return down;
+}
+
+bool may_crash(const World& world, NodeId node) {
+  return std::cmp_less_equal(std::popcount(nodes_down(world) | set_of(node)),
+                             down_max(fault_model_of(world.options()), world.size()));
+}
+
+std::vector<LeftOut> draw_down_for_good(World& world) {
+  const stores::Survives& survives = fault_model_of(world.options());
+  const u32 most =
+      std::min(world.options().faults.left_out_max, down_for_good_max(survives, world.size()));
+  std::vector<LeftOut> drawn;
+  u32 down = nodes_down(world);
+  for (u32 turn = 0; turn < most; ++turn) {
+    const NodeId node{static_cast<u32>(1 + world.faults().healing_stream().below(world.size()))};
+    if (std::cmp_greater(std::popcount(down | set_of(node)), down_max(survives, world.size()))) {
+      continue;
+    }
+    down |= set_of(node);
+    drawn.push_back({.node = node, .fault = LastingFault::down});
+  }
+  return drawn;
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,45 @@
+#include "sim/systems/user_store/coverage.hpp"
+
+#include "sim/base/user/user_frame.hpp"
+#include "sim/systems/user_store/store_node.hpp"
+
+namespace snowflk::sim::hunt {
+namespace {
+
+class StoreCoverage final : public Coverage {
+ public:
+  /// A state that a store names counts as code, alone and after the last other one. Any step counts
+  /// by the kinds of its input and its effects, together with the node's step before.
+  void observe(const World& world, const StepRecord& record, Reached& reached,
+               Report& report) override {
+    const StoreFront& store = front_of(world.host(record.node));
+    const auto hash_of = [](std::string_view name) { return hash64(as_bytes(name), 0); };
+    const auto bit_of = [&](Bytes frame) {
+      return u64{1} << (16 + hash_of(frame_name(frame)) % 48);
+    };
+    report.work += 1;
+    u64 effects = 0;
+    for (const node::Send& send : record.effects->sends) effects |= bit_of(send.frame);
+    for (const StoreDeed& deed :
+         record.stepped ? std::span{store.deeds} : std::span<const StoreDeed>{}) {
+      effects |= u64{1} << static_cast<u8>(deed.kind);
+      if (deed.kind != StoreDeed::Kind::reached) continue;
+      const u64 name = hash_of(deed.name);
+      reach_code(name);
+      if (name != last_named_) reach_code(name + mix64(std::exchange(last_named_, name)));
+    }
+    const u64 step = mix64(effects) + mix64(bit_of(record.bytes) + record.what.index());
+    const u64 before = std::exchange(last_steps_[record.node.value - 1], step);
+    reached.add(Reached::state_of(Signal::cluster, step + mix64(before)), report.states);
+  }
+
+ private:
+  u64 last_named_ = 0;
+  std::array<u64, kNodesMax> last_steps_{};
+};
+
+}  // namespace
+
+std::unique_ptr<Coverage> make_store_coverage() { return std::make_unique<StoreCoverage>(); }
+
+}  // namespace snowflk::sim::hunt

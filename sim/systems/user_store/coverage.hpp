@@ -1,0 +1,10 @@
+// The hunt's coverage of a user's store.
+#pragma once
+
+#include "sim/hunt/scout.hpp"
+
+namespace snowflk::sim::hunt {
+
+std::unique_ptr<Coverage> make_store_coverage();
+
+}  // namespace snowflk::sim::hunt

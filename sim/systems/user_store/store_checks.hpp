@@ -1,0 +1,50 @@
+// The checkers of a user's store.
+#pragma once
+
+#include "sim/systems/user_store/claim_watch.hpp"
+#include "sim/systems/user_store/store_claims.hpp"
+#include "sim/systems/user_store/store_node.hpp"
+#include "sim/systems/user_store/store_rules.hpp"
+
+namespace snowflk::sim {
+
+class StoreChecks final : public Checks {
+ public:
+  using Checks::Checks;
+  [[nodiscard]] std::unique_ptr<Checks> clone() const override {
+    return std::make_unique<StoreChecks>(*this);
+  }
+  [[nodiscard]] StateCounts reached() const override { return rules_.reached(); }
+
+  void look(const World& world) override {
+    if (violation() || world.options().scope.waives("linearizability")) return;
+    Judged early;  // Only the whole history counts as checked.
+    keep(store_linearizability(world.history(), early));
+  }
+
+  void observe_faults(const World& world, const StepRecord& record) override {
+    limits_.observe(world, record);
+  }
+  void observe_clock_jump(const World& world) override {
+    limits_.require(fault_model_of(world.options()).clock_jumps, "clock_jumps");
+  }
+  [[nodiscard]] std::string exceeded_limit() const override {
+    if (limits_.exceeded().empty()) return {};
+    return "this run goes beyond the store's claim \"" + std::string{limits_.exceeded()} + '"';
+  }
+
+ protected:
+  void check_step(const World& world, const StepView& view) override {
+    note_user_properties(view);
+    keep_unless_waived(rules_.observe(view, front_of(world.host(view.node))));
+  }
+  void check_history(const World& world, bool /*searches*/) override {
+    keep(store_linearizability(world.history(), judged()));
+  }
+
+ private:
+  StoreRules rules_;
+  ClaimWatch limits_;
+};
+
+}  // namespace snowflk::sim

@@ -1,0 +1,55 @@
+#include "sim/systems/user_store/store_claims.hpp"
+
+#include "sim/base/time/clock.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+u32 claimed_count(u32 claim, u32 nodes) {
+  return claim == stores::kMinority ? (nodes - 1) / 2 : std::min(claim, nodes);
+}
+
+}  // namespace
+
+u32 down_for_good_max(const stores::Survives& survives, u32 nodes) {
+  return std::min({claimed_count(survives.down_for_good, nodes),
+                   claimed_count(survives.down, nodes), nodes - 1});
+}
+
+u32 down_max(const stores::Survives& survives, u32 nodes) {
+  return survives.restarts ? claimed_count(survives.down, nodes)
+                           : down_for_good_max(survives, nodes);
+}
+
+bool is_claimed(FaultClass kind, const stores::Survives& survives, u32 nodes) {
+  using enum FaultClass;
+  const auto is_among = [&](auto... kinds) { return ((kind == kinds) || ...); };
+  const u32 down = down_max(survives, nodes);
+  const bool jams = survives.reordering && !bounds_delay(survives);
+  if (is_among(process_crash, machine_crash, effect_crash)) return down != 0;
+  if (kind == relapse) return down != 0 && survives.restarts;
+  if (kind == power_cut) return down == nodes;
+  if (is_among(pause, stall)) return may_pause(survives);
+  if (is_among(partition, one_way, shape)) return survives.loss;
+  if (kind == jam) return jams;
+  if (kind == swizzle) return jams && survives.loss;
+  if (kind == clock_jump) return survives.clock_jumps;
+  if (kind == drift_change) return survives.drift_ppm != 0;
+  return is_among(client_cut, reset, aimed);
+}
+
+std::optional<std::string> invalid(const stores::Survives& survives) {
+  const auto is_within = [](stores::Time time, Duration least, Duration most) {
+    return least.value <= time.count() && time.count() <= most.value;
+  };
+  if (survives.drift_ppm > kDriftPpmMax) return "the claim drift_ppm must be at most 50000";
+  if (bounds_delay(survives) && !is_within(survives.delay, milliseconds(5), seconds(10))) {
+    return "the claim delay must be 0, or between 5 ms and 10 s";
+  }
+  if (!is_within(survives.served_within, seconds(1), seconds(600))) {
+    return "the claim served_within must be between 1 s and 600 s";
+  }
+  return std::nullopt;
+}
+
+}  // namespace snowflk::sim

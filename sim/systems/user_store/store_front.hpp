@@ -1,0 +1,51 @@
+// All that the simulator knows of a node of a user's store: its open requests, and what it has
+// said.
+#pragma once
+
+#include "sim/systems/light/registers.hpp"
+#include "snowflk/store_node.hpp"
+
+namespace snowflk::sim {
+
+/// One thing that the node has done in a step, besides sending to others.
+struct StoreDeed {
+  enum class Kind : u8 {
+    request,
+    timer,
+    own_message,
+    written,
+    write,
+    remove,
+    reply,
+    not_done,
+    agree,
+    reached,
+    show
+  };
+  Kind kind = Kind::request;
+  std::string name{};
+  std::string value{};
+};
+
+/// Nothing: the bytes are no GET, SET or SET with IFEQ.
+std::optional<stores::Request> store_request_in(Bytes command);
+
+struct StoreFront {
+  /// Returns the id of the request. Its last digit is the node's id, and the others count.
+  u64 add_request(NodeId self, Registers::Asker asker);
+  void reply(const LightStep& step, u64 request, const stores::Result& result);
+  void refuse(const LightStep& step, u64 request, NodeId other);
+
+  u64 starts = 0;
+  u64 requests = 0;
+  // A start resets the others.
+  std::map<u64, Registers::Asker> askers{};
+  std::string label{};
+  stores::Fields fields{};
+  bool recovers = false;
+  std::vector<StoreDeed> deeds{};  // of the last step
+  SNOWFLK_STATE(starts, requests, askers, label, SNOWFLK_NOT_STATE(fields), recovers,
+                SNOWFLK_NOT_STATE(deeds));
+};
+
+}  // namespace snowflk::sim

@@ -1,0 +1,51 @@
+// A node that runs a user's store.
+#pragma once
+
+#include "sim/systems/user/user_node.hpp"
+#include "sim/systems/user_store/store_front.hpp"
+#include "sim/world/world.hpp"
+
+namespace snowflk::sim {
+
+class StoreNode final : public UserNode {
+ public:
+  using UserNode::UserNode;
+  [[nodiscard]] const StoreFront& front() const { return front_; }
+
+  [[nodiscard]] std::unique_ptr<SimNode> clone() const override {
+    return std::make_unique<StoreNode>(*this);
+  }
+  void crash(const Host& host, Unsynced unsynced, Traps& traps) override;
+  [[nodiscard]] bool may_restart() const override { return code().store->survives.restarts; }
+  void step(const node::Now& now, const node::Input& input, node::Effects& effects) override;
+  void after_step(World& world, const node::Effects& effects) override;
+  void add_to_digest(Digest& digest) const override;
+  void jump_clock(Host& host, Duration by, Schedule& schedule) const override;
+  void reorder_backlog(std::vector<Pending>& backlog, VirtualTime now) const override;
+
+  // store_phrases.cpp
+  [[nodiscard]] NodeStatus status() const override { return {.keys = front_.fields.size() + 1}; }
+  void describe_role(story::Actor& actor) const override;
+  /// "label", and each field with a dot before its name.
+  [[nodiscard]] std::vector<PrintableKey> keys(const Disk& disk, u32 most) const override;
+  [[nodiscard]] StepNotes notes(const StepRecord& record) const override;
+  [[nodiscard]] std::vector<std::string> describe_actions(const StepRecord& record,
+                                                          bool all) const override;
+  [[nodiscard]] std::optional<std::string> describe_fault(const Happening& what) const override;
+
+ protected:
+  void start(const LightStep& step, Incarnation incarnation, u64 entropy) override;
+  void on_request(const LightStep& step, const node::ClientRequest& request) override;
+  void walk_shown(state::Visitor& visitor) const override;
+
+  std::unique_ptr<AnyServer> start_server(UserHost& host) override;
+  void submit(AnyServer& server, UserHost& host, const UserCall& made) override;
+  Finding while_repeating(const std::function<Finding()>& repeat) override;
+
+ private:
+  StoreFront front_;
+};
+
+inline const StoreFront& front_of(const Host& host) { return host.node->as<StoreNode>().front(); }
+
+}  // namespace snowflk::sim

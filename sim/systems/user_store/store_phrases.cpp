@@ -1,0 +1,112 @@
+// What stories and HTML reports show of a user's store.
+#include <fmt/format.h>
+
+#include "core/base/quantity.hpp"
+#include "sim/base/text/printable.hpp"
+#include "sim/base/user/user_frame.hpp"
+#include "sim/story/phrases.hpp"
+#include "sim/systems/user_store/store_node.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+constexpr std::size_t kDeedBytesShown = 200;
+
+std::string phrase_deed(const StoreDeed& deed) {
+  using enum StoreDeed::Kind;
+  const std::string name = printable(deed.name);
+  const std::string value = printable(deed.value, kDeedBytesShown);
+  switch (deed.kind) {
+    case request: return fmt::format("gets request {}: {}", name, value);
+    case timer: return fmt::format("its timer {} fires", name);
+    case own_message: return fmt::format("gets {} from itself", name);
+    case written: return fmt::format("its write of {} is durable", name);
+    case write: return fmt::format("begins to write {}: {}", name, value);
+    case remove: return "begins to remove " + name;
+    case reply: return fmt::format("answers request {} with {}", name, value);
+    case not_done: return fmt::format("answers request {} with \"not done\"", name);
+    case agree: return fmt::format("says that {} is {}", name, value);
+    case reached: return "reaches the state: " + name;
+    case show: break;
+  }
+  if (name.empty()) return value.empty() ? "" : "shows " + value;
+  return fmt::format("becomes {}{}{}", name, value.empty() ? "" : ": ", value);
+}
+
+std::string phrase_start(const StoreNode& node) {
+  if (node.front().starts == 1) return "is up";
+  std::string found;
+  for (const auto& [name, value] : node.storage().values()) {
+    found += fmt::format("{}{} {}", found.empty() ? "" : ", ", name, value);
+  }
+  return "is up again, and its disk has " +
+         (found.empty() ? "nothing" : printable(found, kDeedBytesShown));
+}
+
+std::string phrase_sends(const node::Effects& effects) {
+  std::string text;
+  std::string_view last;
+  for (const node::Send& send : effects.sends) {
+    const std::string_view name = frame_name(send.frame);
+    if (std::exchange(last, name) != name) {
+      text += fmt::format("{} {} to", text.empty() ? "sends" : ",", name);
+    }
+    text += ' ' + story::n(send.to);
+  }
+  return printable(text, kDeedBytesShown);
+}
+
+}  // namespace
+
+void StoreNode::describe_role(story::Actor& actor) const {
+  constexpr std::size_t kLabelBytesShown = 13;
+  actor.label = printable(front_.label, kLabelBytesShown);
+}
+
+std::vector<PrintableKey> StoreNode::keys(const Disk& /*disk*/, u32 /*most*/) const {
+  constexpr std::size_t kBytesShown = 120;
+  std::vector<PrintableKey> shown;
+  if (!front_.label.empty()) shown.push_back({"label", printable(front_.label, kBytesShown)});
+  for (const auto& [name, value] : front_.fields) {
+    shown.push_back({'.' + printable(name, kBytesShown),
+                     value.empty() ? "\"\"" : printable(value, kBytesShown)});
+  }
+  return shown;
+}
+
+StepNotes StoreNode::notes(const StepRecord& record) const {
+  const auto is_act = [](const StoreDeed& deed) {
+    return deed.kind != StoreDeed::Kind::timer && deed.kind != StoreDeed::Kind::own_message;
+  };
+  StepNotes notes = UserNode::notes(record);
+  notes.is_notable = record.stepped && (record.booted || std::ranges::any_of(front_.deeds, is_act));
+  return notes;
+}
+
+std::vector<std::string> StoreNode::describe_actions(const StepRecord& record, bool all) const {
+  constexpr std::size_t kDeedsShown = 40;
+  std::vector<std::string> told;
+  if (!record.stepped) return told;
+  if (record.booted) told.push_back(phrase_start(*this));
+  for (const StoreDeed& deed : front_.deeds) {
+    if (all || (deed.kind == StoreDeed::Kind::show && !deed.name.empty())) {
+      told.push_back(phrase_deed(deed));
+    }
+  }
+  if (const std::size_t count = told.size(); count > kDeedsShown + 1) {
+    told.resize(kDeedsShown);
+    told.push_back(fmt::format("makes {} more calls", count - kDeedsShown));
+  }
+  if (all) told.push_back(phrase_sends(*record.effects));
+  return told;
+}
+
+std::optional<std::string> StoreNode::describe_fault(const Happening& what) const {
+  const auto* jump = std::get_if<ClockJumped>(&what);
+  if (jump == nullptr) return std::nullopt;
+  const Duration span{std::abs(jump->by.value)};
+  return (span == jump->by ? "its clock jumps ahead by " : "its clock stands still for ") +
+         snowflk::print(span);
+}
+
+}  // namespace snowflk::sim

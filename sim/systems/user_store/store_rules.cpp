@@ -1,0 +1,114 @@
+#include "sim/systems/user_store/store_rules.hpp"
+
+#include <fmt/format.h>
+
+#include "sim/base/text/command_text.hpp"
+#include "sim/base/text/printable.hpp"
+#include "sim/base/user/node_failure.hpp"
+#include "sim/systems/user_store/store_front.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+/// Whether `later` has read the value of `write`, or was a cas that has found it.
+bool has_seen(const History& history, const Operation& later, const Operation& write) {
+  if (later.outcome != Outcome::ok || history.word(later, 1) != history.word(write, 1)) {
+    return false;
+  }
+  const std::string_view value = history.word(write, 2);
+  if (later.word_count == 5) {
+    return history.word(later, 4) == value && history.reply(later) == "+OK\r\n";
+  }
+  return history.reply(later) == fmt::format("${}\r\n{}\r\n", value.size(), value);
+}
+
+std::string client_operation(const History& history, OperationId id) {
+  const Operation& operation = history.operation(id);
+  std::string text = fmt::format("client {}:", operation.process);
+  for (u32 at = 0; at < operation.word_count; ++at) {
+    append_value(text += ' ', history.word(operation, at));
+  }
+  const std::string begin = text_of(operation.invoked_at);
+  if (operation.returned_event == kNoEvent) {
+    return fmt::format("{} -> no answer (from {} on)", text, begin);
+  }
+  return fmt::format(
+      "{} -> {} ({} to {})", text,
+      operation.outcome == Outcome::ok ? reply_text(history.reply(operation)) : "not done", begin,
+      text_of(operation.returned_at));
+}
+
+/// In a shrunk schedule the times are often equal, so words give the order.
+std::string unexplained(const History& history, std::span<const OperationId> named) {
+  std::string sentence = "no order of operations explains ";
+  for (std::size_t at = 0; at < named.size(); ++at) {
+    if (at != 0) {
+      const bool follows = history.operation(named[at - 1]).returned_event <
+                           history.operation(named[at]).invoked_event;
+      sentence += follows ? "; then " : "; meanwhile ";
+    }
+    sentence += client_operation(history, named[at]);
+  }
+  return sentence;
+}
+
+}  // namespace
+
+Finding StoreRules::observe(const StepView& view, const StoreFront& front) {
+  constexpr std::size_t kStatesMax = 200;
+  constexpr std::size_t kValueBytesShown = 200;
+  for (const StoreDeed& deed : front.deeds) {
+    if (deed.kind == StoreDeed::Kind::reached) reached_[deed.name] += 1;
+    if (deed.kind != StoreDeed::Kind::agree) continue;
+    const Said now{.value = deed.value, .node = view.node, .at = view.at, .event = view.event};
+    const auto [first, is_new] = agreed_.try_emplace(deed.name, now);
+    if (!is_new) view.note_checked("agreement");
+    if (first->second.value == deed.value) continue;
+    const auto told = [](const Said& said) {
+      return fmt::format("node {} says {} (event {}, at {})", said.node.value,
+                         printable(said.value, kValueBytesShown), said.event, text_of(said.at));
+    };
+    return Violation{.property = "agreement",
+                     .sentence = fmt::format("two steps disagree on `{}`: {}, and {}",
+                                             printable(deed.name), told(first->second), told(now))};
+  }
+  if (reached_.size() <= kStatesMax) return std::nullopt;
+  return against_interface(fmt::format(
+      "the nodes reach more than {} different states; a state's name should hold no counter",
+      kStatesMax));
+}
+
+LinearVerdict judge_store_history(const History& history) {
+  LinearVerdict verdict =
+      judge_linearizable(history, {.steps_max = 5'000'000, .memo_slots_max = 1ULL << 20});
+  const std::vector<OperationId> named = verdict.operations;
+  constexpr std::size_t kNamedFew = 8;
+  if (named.empty() || named.size() > kNamedFew) return verdict;
+  for (u32 at = 0; at < history.operations().size(); ++at) {
+    const Operation& write = history.operations()[at];
+    if (write.word_count < 3 || std::ranges::count(named, OperationId{at}) != 0) continue;
+    const auto sees = [&](OperationId id) {
+      return has_seen(history, history.operation(id), write);
+    };
+    const bool has_room = verdict.operations.size() < 2 * named.size();
+    if (has_room && std::ranges::any_of(named, sees)) verdict.operations.push_back(OperationId{at});
+  }
+  std::ranges::sort(verdict.operations);
+  verdict.sentence = unexplained(history, verdict.operations);
+  return verdict;
+}
+
+Finding store_linearizability(const History& history, Judged& judged) {
+  const LinearVerdict verdict = judge_store_history(history);
+  if (verdict.judgement == Judgement::undecided) {
+    judged.skip("linearizability", SkipReason::search_limit);
+  } else if (std::ranges::count(history.operations(), Outcome::ok, &Operation::outcome) != 0) {
+    judged.note("linearizability");
+  }
+  if (verdict.judgement != Judgement::not_linearizable) return std::nullopt;
+  return Violation{.property = "linearizability",
+                   .kind = ViolationKind::linearizability,
+                   .sentence = verdict.sentence};
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,63 @@
+// Lets a node of a user's store run where a user's Raft runs. It is the node's stores::Host, and
+// builds named timers, named values and requests on a UserHost.
+#pragma once
+
+#include <deque>
+
+#include "sim/systems/user/user_host.hpp"
+#include "sim/systems/user_store/store_front.hpp"
+
+namespace snowflk::sim {
+
+class StoreServer final : public AnyServer, private stores::Host {
+ public:
+  StoreServer(UserHost& host, StoreFront& front, const AnyStore& store);
+
+  void on_request(u64 id, std::string_view command);
+  void on_message(protocol::Host&, u32 from, std::string_view name,
+                  std::string_view bytes) override;
+  /// Fires the timers that are due, the earliest first.
+  void on_timeout(protocol::Host&) override;
+  bool on_written(protocol::Host&, u64 number) override;
+  [[nodiscard]] std::string_view printed() const override { return printed_; }
+  [[nodiscard]] bool is_lost() const override { return node_->is_lost(); }
+  [[nodiscard]] std::unique_ptr<AnyServer> copy() const override { return nullptr; }
+  // A store shows no log.
+  void on_proposal(protocol::Host&, std::string_view) override {}
+  [[nodiscard]] protocol::Status status() const override { return {}; }
+  void read_entry(u64, protocol::Entry&) const override {}
+
+ private:
+  [[nodiscard]] stores::Time now() const override { return host_.now(); }
+  u64 random(u64 bound) override { return host_.random(bound); }
+  void send(u32 to, std::string_view name, std::string_view bytes) override;
+  void set_timer(std::string_view name, stores::Time after) override;
+  void cancel_timer(std::string_view name) override;
+  u64 write(std::string_view name, std::string_view value) override;
+  u64 remove(std::string_view name) override;
+  void reply(u64 request, const stores::Result& result) override;
+  void not_done(u64 request, u32 other) override;
+  void agree(std::string_view name, std::string_view value) override;
+  void fail(std::string_view text) override;
+  void reached(std::string_view name) override;
+  void show(std::string_view label, const stores::Fields& fields) override;
+  void recovering(bool is_so) override;
+
+  /// False: the call has no effect.
+  bool add_deed(StoreDeed::Kind kind, std::string_view name, std::string_view value = {});
+  /// Nothing: no client waits for it.
+  std::optional<stores::Request> close_request(u64 id);
+  /// Follows each call of the node: it gets its messages to itself, and the earliest timer is set.
+  void end_call();
+
+  UserHost& host_;
+  StoreFront& front_;
+  std::map<std::string, stores::Time, std::less<>> timers_;
+  std::map<u64, stores::Request> requests_;
+  std::deque<std::pair<std::string, std::string>> to_itself_;
+  std::deque<std::string> writing_;  // the names, in the order of their writes
+  std::string printed_;
+  std::unique_ptr<AnyStoreNode> node_;  // It is destroyed first, because it may keep its host.
+};
+
+}  // namespace snowflk::sim

@@ -1,0 +1,108 @@
+#include "sim/systems/user_store/store_serves.hpp"
+
+#include <set>
+
+#include <fmt/format.h>
+
+#include "sim/systems/user_store/store_node.hpp"
+
+namespace snowflk::sim::scenario {
+namespace {
+
+/// Repeats one operation until any node has done it.
+class FinalOperation {
+ public:
+  FinalOperation(RunState& run, VirtualTime limit, std::string key, bool writes)
+      : run_(run), limit_(limit), key_(std::move(key)), writes_(writes) {}
+
+  /// Each node gets a read, because any of them may have an old value. The patience grows, so that
+  /// the attempts do not hinder each other for ever.
+  bool is_served() {
+    const Duration patience_max = run_.world.options().converge_within / 8 / i64{run_.world.size()};
+    for (Duration patience = milliseconds(10); !is_done();
+         patience = std::min(patience * 2, patience_max)) {
+      if (run_.world.now() >= limit_) return fails();
+      const VirtualTime end = run_.world.now() + patience * i64{run_.world.size()};
+      for (const NodeId node : run_.world.nodes()) {
+        if (!(writes_ && is_done()) && !run_.violation) ask(node, patience);
+      }
+      while (!is_done() && !run_.violation && run_.advance(end)) {
+      }
+      if (run_.violation) return false;
+    }
+    return true;
+  }
+
+ private:
+  [[nodiscard]] const Operation& operation(OperationId id) const {
+    return run_.world.history().operation(id);
+  }
+  [[nodiscard]] std::ptrdiff_t count(Outcome outcome) const {
+    return std::ranges::count(asked_, outcome,
+                              [&](OperationId id) { return operation(id).outcome; });
+  }
+  [[nodiscard]] bool is_done() const { return count(Outcome::ok) != 0; }
+
+  void ask(NodeId node, Duration patience) {
+    if (!run_.world.is_up(node) || run_.world.is_left_out(node)) return;
+    const std::string value = fmt::format("last.{}", asked_.size() + 1);
+    std::vector<std::string_view> words{writes_ ? "SET" : "GET", key_};
+    if (writes_) words.emplace_back(value);
+    asked_.push_back(run_.controls().propose(node, words, run_.world.options().converge_within));
+    const VirtualTime end = run_.world.now() + patience;
+    while (operation(asked_.back()).outcome == Outcome::pending && run_.advance(end)) {
+    }
+  }
+
+  bool fails() {
+    const auto refused = count(Outcome::failed);
+    return fails_to_converge(
+        run_,
+        fmt::format(
+            "no node has served a {} of {}: {} requests got \"not done\", and {} got no answer",
+            writes_ ? "write" : "read", key_, refused, std::ssize(asked_) - refused));
+  }
+
+  RunState& run_;
+  VirtualTime limit_;
+  std::string key_;
+  bool writes_;
+  std::vector<OperationId> asked_;
+};
+
+/// A node that recovers for ever would keep all crashes away.
+bool recovers_in_time(RunState& run, NodeId node, VirtualTime limit) {
+  const World& world = run.world;
+  while (world.is_up(node) && !world.is_left_out(node) && front_of(world.host(node)).recovers) {
+    if (run.advance(limit)) continue;
+    return !run.violation &&
+           fails_to_converge(run, fmt::format("n{} is still recovering", node.value));
+  }
+  return true;
+}
+
+}  // namespace
+
+bool store_serves(RunState& run, VirtualTime limit) {
+  constexpr std::size_t kFinalKeysMax = 8;
+  hasten(run.change());
+  run.change().limit_operations(0);
+  std::set<std::string> keys;
+  for (const Operation& operation : run.world.history().operations()) {
+    if (keys.size() < kFinalKeysMax) keys.emplace(run.world.history().word(operation, 1));
+  }
+  if (keys.empty()) keys.emplace("k0");
+  for (const bool writes : {false, true}) {
+    for (const std::string& key : keys) {
+      if (!FinalOperation{run, limit, key, writes}.is_served()) return false;
+    }
+  }
+  for (const NodeId node : run.world.nodes()) {
+    if (!recovers_in_time(run, node, limit)) return false;
+  }
+  run.checks->judged().note("convergence");
+  run.say("the store has served a read and a write of each key");
+  return true;
+}
+
+}  // namespace snowflk::sim::scenario

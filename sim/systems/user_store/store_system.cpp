@@ -1,0 +1,148 @@
+#include "sim/systems/user_store/store_system.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "sim/base/text/printable.hpp"
+#include "sim/systems/user_store/claimed_faults.hpp"
+#include "sim/systems/user_store/coverage.hpp"
+#include "sim/systems/user_store/store_checks.hpp"
+#include "sim/systems/user_store/store_serves.hpp"
+#include "sim/systems/user_store/store_worlds.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+std::string needs_raft(std::string_view key) {
+  return fmt::format("\"{}\" needs a Raft, and this program runs a store", key);
+}
+
+class StoreSystem final : public UserSystem {
+ public:
+  [[nodiscard]] std::unique_ptr<SimNode> make_node(const WorldOptions& options,
+                                                   NodeId id) const override {
+    return std::make_unique<StoreNode>(options, id);
+  }
+  [[nodiscard]] std::unique_ptr<Checks> make_checks(const WorldOptions& options) const override {
+    return std::make_unique<StoreChecks>(options);
+  }
+  [[nodiscard]] bool has_properties(PropertyFamily family) const override {
+    using enum PropertyFamily;
+    return family == user_code || family == user_store;
+  }
+  [[nodiscard]] CommandMix commands(const WorldOptions& options) const override {
+    return options.user_code->store->has_cas ? CommandMix::registers_with_cas
+                                             : CommandMix::registers;
+  }
+  [[nodiscard]] std::optional<std::string> invalid_code(const AnyProtocol& code) const override {
+    if (auto why = UserSystem::invalid_code(code)) return why;
+    return invalid(code.store->survives);
+  }
+  void restrict_options(WorldOptions& options) const override {
+    UserSystem::restrict_options(options);
+    options.converge_within = Duration{fault_model_of(options).served_within.count()};
+    options.faults.coup_every = options.faults.kind_loss_every = Duration{0};
+  }
+  void adapt_drawn(WorldOptions& options, const AnyProtocol* user_code) const override {
+    options = swarm::drawn_for_store(options, *user_code);
+  }
+
+  void limit_to_fault_model(WorldOptions& options) const override {
+    swarm::limit_to_claims(fault_model_of(options), options);
+  }
+  [[nodiscard]] bool admit_fault(const World& world, Fault& fault) const override {
+    const stores::Survives& survives = fault_model_of(world.options());
+    fault.ppm = fault.ppm * survives.drift_ppm / kDriftPpmMax;
+    fault.by = fault.by / 10;  // A jump of up to a second suits the length of its worlds.
+    return is_claimed(fault.kind, survives, world.size());
+  }
+  [[nodiscard]] bool may_crash(const World& world, NodeId node) const override {
+    return sim::may_crash(world, node);
+  }
+  [[nodiscard]] bool may_lose_messages(const WorldOptions& options) const override {
+    return fault_model_of(options).loss;
+  }
+  [[nodiscard]] NodeId fault_target(const World& world) const override {
+    return world.clients().last_server();
+  }
+  [[nodiscard]] std::string crash_effect(World& world, const Fault& fault) const override {
+    const std::vector<std::string>& messages = world.options().user_code->messages;
+    const u64 place = world.faults().place_stream(fault.kind).below(messages.size() + 2);
+    return place == 0 ? "sync" : place == 1 ? "reply" : messages[place - 2];
+  }
+  // draw_left_out() applies the store's own limit.
+  [[nodiscard]] u32 left_out_max(u32 /*nodes*/) const override { return UINT32_MAX; }
+  [[nodiscard]] std::vector<LeftOut> draw_left_out(World& world) const override {
+    return draw_down_for_good(world);
+  }
+
+  [[nodiscard]] bool converges(scenario::RunState& run, VirtualTime limit) const override {
+    return store_serves(run, limit);
+  }
+  [[nodiscard]] std::vector<OperationId> blamed_operations(const History& history) const override {
+    return judge_store_history(history).operations;
+  }
+
+  [[nodiscard]] SearchTuning tuning() const override {
+    SearchTuning tuning = UserSystem::tuning();
+    tuning.prefers_new_seeds = true;  // A store shows few of its states.
+    tuning.shrinks_order = tuning.shrinks_by_random_edits = true;
+    return tuning;
+  }
+  void apply_profile(u32 number, WorldOptions& options) const override {
+    swarm::focus_on_few_faults(number, options);
+  }
+  [[nodiscard]] std::unique_ptr<hunt::Coverage> make_coverage() const override {
+    return hunt::make_store_coverage();
+  }
+
+  [[nodiscard]] std::string unsupported_step(const scenario::Step& step,
+                                             const AnyProtocol* user_code) const override {
+    if (auto why = UserSystem::unsupported_step(step, user_code); !why.empty()) return why;
+    if (step.verb == scenario::Verb::campaign) return needs_raft("campaign");
+    if (step.verb != scenario::Verb::until) return {};
+    return step.args<scenario::ConditionArgs>().keyword == "leader" ? needs_raft("leader") : "";
+  }
+  [[nodiscard]] std::string unsupported_claim(const scenario::Claim& claim) const override {
+    using scenario::Subject;
+    if (claim.subject == Subject::reply || claim.subject == Subject::outcome) return {};
+    return needs_raft(name_of(claim.subject));
+  }
+  [[nodiscard]] std::string_view standard_expectation() const override { return {}; }
+
+  // A store may rely on its clock, so the time of the whole world passes.
+  [[nodiscard]] bool wake(scenario::RunState& run, const scenario::Step& step,
+                          NodeId node) const override {
+    constexpr Duration kWaitMax = seconds(3600);
+    const World& world = run.world;
+    const Duration wait =
+        world.host(node).clock.when(world.host(node).deadline, world.now()) - world.now();
+    if (wait > kWaitMax) {
+      return run.mistake(step, run.bindings.print(node) + " has no timer within an hour");
+    }
+    if (wait > Duration{0} && !run.run_for(wait)) return false;
+    return !world.host(node).is_due(world.now()) || UserSystem::wake(run, step, node);
+  }
+
+ protected:
+  [[nodiscard]] std::string unsupported_command(std::span<const std::string_view> words,
+                                                const AnyProtocol* user_code) const override {
+    const auto is_text = [](std::string_view word) { return printable(word) == word; };
+    if (!std::ranges::all_of(words, is_text)) return "a store takes only printable text";
+    const bool has_cas = user_code->store->has_cas;
+    const auto request = store_request_in(encoded(words));
+    if (request && (has_cas || request->operation != stores::Operation::cas)) return {};
+    return has_cas ? "this store takes only GET key and SET key value [IFEQ old]"
+                   : "this store takes only GET key and SET key value";
+  }
+};
+
+}  // namespace
+
+const UserSystem& user_store_system() {
+  static const StoreSystem kSystem;
+  return kSystem;
+}
+
+}  // namespace snowflk::sim

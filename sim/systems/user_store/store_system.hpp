@@ -1,0 +1,11 @@
+// The system of a user's store (snowflk/store_node.hpp). The store may use any protocol, and
+// declares its own fault model.
+#pragma once
+
+#include "sim/systems/user/user_system.hpp"
+
+namespace snowflk::sim {
+
+const UserSystem& user_store_system();
+
+}  // namespace snowflk::sim

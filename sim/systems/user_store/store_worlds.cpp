@@ -1,0 +1,99 @@
+#include "sim/systems/user_store/store_worlds.hpp"
+
+#include "sim/base/octaves.hpp"
+#include "sim/base/system.hpp"
+
+namespace snowflk::sim::swarm {
+namespace {
+
+void limit_network(const stores::Survives& survives, NetworkOptions& network) {
+  network.flip_ppm = 0;  // For a store, that is only another loss.
+  if (!survives.loss) network.loss_ppm = network.queue_max = 0;
+  if (!survives.duplicates) {
+    network.duplicate_ppm = network.straggler_ppm = network.late_answer_ppm = 0;
+  }
+  if (!survives.reordering) network.reorder_ppm = 0;
+  if (!survives.reordering || bounds_delay(survives)) {
+    network.tail_ppm = network.straggler_ppm = network.late_answer_ppm = 0;
+  }
+  if (!bounds_delay(survives)) return;
+  // A random delay exceeds 32 times its mean once in 10^14 messages.
+  const Duration most{survives.delay.count()};
+  network.delay_min = std::min(network.delay_min, most / 2);
+  network.delay_mean = std::min(network.delay_mean, (most - network.delay_min) / 32);
+}
+
+}  // namespace
+
+WorldOptions drawn_for_store(WorldOptions options, const AnyProtocol& store) {
+  Prng prng = stream_of(options.seed, 1, Stream::swarm_protocol);
+  options.chaos = options.chaos / 3;
+  FaultOptions& faults = options.faults;
+  // These two classes need a Raft, so their share goes to others.
+  faults.clock_jump_every = faults.kind_loss_every * i64{options.nodes};
+  if (faults.aimed_every == Duration{0}) faults.aimed_every = faults.coup_every;
+  WorkloadOptions& workload = options.workload;
+  workload.clients = static_cast<u32>(2 + prng.below(5));
+  workload.readers = static_cast<u32>(prng.below(1 + workload.clients / 2));
+  workload.operations = static_cast<u32>(octaves(prng, 32, 255));
+  const i64 each = workload.operations / workload.clients;
+  workload.think_mean = octaves(prng, options.chaos / (each * 4), options.chaos / each);
+  system_of(&store).adopt(options, &store);
+  if (prng.chance({1, 2})) focus_on_few_faults(static_cast<u32>(prng.next()), options);
+  return options;
+}
+
+void focus_on_few_faults(u32 number, WorldOptions& options) {
+  Prng prng = stream_of(number, 0, Stream::hunt);
+  options.nodes = prng.chance({1, 4}) ? 5 : 3;
+  FaultOptions& faults = options.faults;
+  for (const FaultRow& row : kFaultRows) faults.*row.every = Duration{0};
+  // A short fault fits into the flight of a message. A long one outlasts timeouts and leases.
+  const bool is_short = prng.chance({1, 2});
+  const Duration length = is_short ? octaves(prng, milliseconds(1), milliseconds(30))
+                                   : octaves(prng, milliseconds(300), seconds(1));
+  const Duration every = is_short ? octaves(prng, milliseconds(50), milliseconds(400)) : length * 2;
+  using enum FaultClass;
+  constexpr std::array kShort{machine_crash, machine_crash, effect_crash, relapse,
+                              power_cut,     jam,           aimed};
+  constexpr std::array kLong{machine_crash, pause, pause, partition, jam, clock_jump, aimed};
+  for (u64 left = 1 + prng.below(2); left > 0; --left) {
+    const FaultRow& row = row_of((is_short ? kShort : kLong)[prng.below(kShort.size())]);
+    faults.*row.every = row.hits == Hits::each_node ? every * i64{options.nodes} : every;
+  }
+  faults.down_mean = faults.pause_mean = faults.cut_mean = faults.stall_mean = length;
+  WorkloadOptions& workload = options.workload;
+  workload.keys = 1;
+  workload.timeout = octaves(prng, milliseconds(100), milliseconds(400));
+  options.network.loss_ppm /= 4;
+  if (is_short) {
+    options.network.delay_mean = octaves(prng, milliseconds(10), milliseconds(60));
+    options.network.reorder_ppm = kMillion;
+  } else {
+    options.network = {.delay_mean = octaves(prng, milliseconds(1), milliseconds(8))};
+    options.chaos = length * 8;
+    workload.clients = 5;
+    workload.operations = 200;
+    workload.think_mean = options.chaos * i64{workload.clients} / i64{workload.operations};
+  }
+}
+
+void limit_to_claims(const stores::Survives& survives, WorldOptions& options) {
+  FaultOptions& faults = options.faults;
+  for (const FaultRow& row : kFaultRows) {
+    if (!is_claimed(row.kind, survives, options.nodes)) faults.*row.every = Duration{0};
+  }
+  faults.clock_leap = Duration{0};
+  if (faults.left_out_max != 0) faults.left_out_max = down_for_good_max(survives, options.nodes);
+  limit_network(survives, options.network);
+  options.clock = {.drift_ppm_max = std::min(options.clock.drift_ppm_max, survives.drift_ppm),
+                   .wall_offset_max = {}};
+  WorkloadOptions& workload = options.workload;
+  workload.clients = std::clamp(workload.clients, 1U, 8U);
+  workload.readers = std::min(workload.readers, workload.clients - 1);
+  workload.keys = std::min(workload.keys, 3U);
+  workload.operations = std::min(workload.operations, 400U);
+  workload.pipeline = 1;
+}
+
+}  // namespace snowflk::sim::swarm

@@ -1,0 +1,15 @@
+// Turns a drawn world of protocol nodes into one for a user's store.
+#pragma once
+
+#include "sim/systems/user_store/store_claims.hpp"
+
+namespace snowflk::sim::swarm {
+
+/// Only clients see the mistakes of a store, so its worlds are short and have busy clients.
+WorldOptions drawn_for_store(WorldOptions options, const AnyProtocol& store);
+/// Three or five nodes get one or two classes of faults, and get them often.
+void focus_on_few_faults(u32 number, WorldOptions& options);
+/// Takes away what the store does not claim to survive, and histories too hard to judge.
+void limit_to_claims(const stores::Survives& survives, WorldOptions& options);
+
+}  // namespace snowflk::sim::swarm

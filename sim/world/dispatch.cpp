@@ -1,0 +1,365 @@
+#include "sim/world/dispatch.hpp"
+
+#include <algorithm>
+
+#include "sim/world/fault_effect.hpp"
+#include "sim/world/frames.hpp"
+#include "sim/world/world.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+// ---- Events that are void or must wait ------------------------------------------------------
+
+// Whether the event belongs to an incarnation that is over.
+bool is_void(const Host& at, const Pending& pending) {
+  if (pending.incarnation == 0) return false;
+  if (pending.incarnation != at.starts) return true;
+  return !at.running && pending.kind != EventKind::boot;
+}
+
+/// Whether both are requests of one connection, in this order.
+bool is_sent_before(const Clients& clients, const Pending& a, const Pending& b) {
+  if (a.kind != EventKind::client_request || b.kind != a.kind) return false;
+  const Clients::Parcel& first = clients.parcel(a.argument);
+  const Clients::Parcel& second = clients.parcel(b.argument);
+  return first.connection == second.connection && first.request < second.request;
+}
+
+// A paused process takes no input, and clients that are cut off reach no node.
+bool defer(Host& at, const Clients& clients, const Pending& pending) {
+  switch (pending.kind) {
+    case EventKind::client_request:
+    case EventKind::client_gone:
+      if (at.clients_cut) {
+        // A request that has waited for a pause can find later ones of its connection here.
+        const auto is_later = [&](const Pending& other) {
+          return is_sent_before(clients, pending, other);
+        };
+        at.client_backlog.insert(std::ranges::find_if(at.client_backlog, is_later), pending);
+        return true;
+      }
+      break;
+    case EventKind::client_reply:
+    case EventKind::client_broken:
+      if (at.clients_cut) at.client_backlog.push_back(pending);
+      return at.clients_cut;
+    case EventKind::wake:
+    case EventKind::datagram:
+    case EventKind::stream_message:
+    case EventKind::stream_up:
+    case EventKind::stream_down:
+    case EventKind::disk_done:
+    case EventKind::read_done:
+    case EventKind::scripted_input: break;
+    case EventKind::boot:
+    case EventKind::stream_connect:
+    case EventKind::stream_cut:
+    case EventKind::client_think:
+    case EventKind::client_patience:
+    case EventKind::fault:
+    case EventKind::fault_goes_on:
+    case EventKind::crash:
+    case EventKind::resume:
+    case EventKind::recorded:
+    case EventKind::leave_out: return false;
+  }
+  if (at.paused) at.backlog.push_back(pending);
+  return at.paused;
+}
+
+// ---- Nodes ----------------------------------------------------------------------------------
+
+std::string_view kept_by(const Host& at, Unsynced unsynced) {
+  return unsynced == Unsynced::chosen ? std::string_view{at.disk.chosen()} : std::string_view{};
+}
+
+bool on_boot(World& world, const Pending& pending, StepRecord& record) {
+  Host& at = world.host(record.node);
+  if (at.running || pending.incarnation != at.starts) return false;
+  if (at.lasting == LastingFault::down) return false;
+  const node::Booted booted = world.lives().boot(at, world.surroundings());
+  record.what = NodeBooted{.start = at.starts};
+  record.booted = true;
+  drive(world, at, booted, record);
+  if (at.lasting == LastingFault::frozen && at.running) at.paused = true;
+  return true;
+}
+
+bool on_crash(World& world, const Pending& pending, StepRecord& record) {
+  Host& at = world.host(record.node);
+  const OrderedCrash order = OrderedCrash::unpacked(pending.argument);
+  record.what = NodeCrashed{.kind = order.kind};
+  if (order.version) {
+    at.set_next_version(*order.version);
+    record.what = NodeUpgraded{.version = *order.version};
+  }
+  if (!at.running) {
+    if (order.kind == CrashKind::process) return order.version.has_value();
+    at.disk.crash(order.kind, order.unsynced);  // The page cache outlived the process until now.
+    record.kept = kept_by(at, order.unsynced);
+    return true;
+  }
+  at.disk.leave_under_way(order.under_way);
+  world.lives().end(at, order.kind, order.unsynced, world.surroundings());
+  record.kept = kept_by(at, order.unsynced);
+  record.stopped = true;
+  if (order.comes_back) world.lives().boot_later(at, world.surroundings());
+  return true;
+}
+
+bool on_leave_out(World& world, const Pending& pending, StepRecord& record) {
+  if (world.is_left_out(record.node)) return false;
+  const auto fault = static_cast<LastingFault>(pending.argument);
+  record.what = NodeLeftOut{.fault = fault};
+  record.stopped = fault == LastingFault::down && world.is_up(record.node);
+  leave_out(world, {.node = record.node, .fault = fault});
+  return true;
+}
+
+bool on_stream(World& world, const Pending& pending, StepRecord& record) {
+  Host& at = world.host(record.node);
+  if (!at.running) return false;
+  if (pending.kind == EventKind::stream_up) {
+    StreamUp up;
+    if (!world.links().streams().up(record.node, pending.argument, up)) return false;
+    record.what = up;
+    drive(world, at, node::PeerUp{.peer = up.peer, .epoch = up.epoch}, record);
+    return true;
+  }
+  StreamDown down;
+  if (!world.links().streams().down(record.node, pending.argument, down, world.schedule(),
+                                    world.current())) {
+    return false;
+  }
+  record.what = down;
+  drive(world, at, node::PeerDown{.peer = down.peer, .epoch = down.epoch}, record);
+  return true;
+}
+
+bool on_wake(World& world, const Pending& pending, StepRecord& record) {
+  Host& at = world.host(record.node);
+  if (pending.argument != at.wake_number) return false;  // an earlier one took its place
+  at.wake_at = kEndOfTime;
+  if (at.is_deadline_held()) return false;
+  if (!at.is_due(world.now())) {
+    at.set_deadline(at.deadline, world.schedule());  // the deadline has moved to a later time
+    return false;
+  }
+  record.cause = at.deadline_cause;
+  record.what = DeadlineReached{};
+  // Any input lets a node go on. The end of a connection that it never had fires no overdue timer.
+  const node::Input input =
+      at.timers_held ? node::Input{node::ClientGone{}} : node::DeadlinePassed{};
+  drive(world, at, input, record);
+  return true;
+}
+
+bool on_scripted_input(World& world, const Pending& pending, StepRecord& record) {
+  Host& at = world.host(record.node);
+  if (!at.running) return false;
+  const auto given = static_cast<ScriptedInput>(pending.argument & 0xff);
+  const LogIndex up_to{pending.argument >> 8};
+  record.what = InputGiven{.input = given, .up_to = up_to};
+  switch (given) {
+    case ScriptedInput::deadline:
+      record.what = DeadlineReached{};
+      drive(world, at, node::DeadlinePassed{}, record);
+      break;
+    case ScriptedInput::stop: drive(world, at, node::Stop{}, record); break;
+    case ScriptedInput::campaign: drive(world, at, node::Campaign{}, record); break;
+    case ScriptedInput::compact: drive(world, at, node::Compact{up_to}, record); break;
+  }
+  return true;
+}
+
+bool on_disk_done(World& world, const Pending& pending, StepRecord& record) {
+  Host& at = world.host(record.node);
+  const auto lane = static_cast<bitcask::Lane>(pending.argument);
+  const DiskTask& task = at.disk.tasks(lane).front();
+  record.cause = task.cause;
+  // A trap fires when the whole operation ends, not at a part of it or while the disk stalls.
+  const bool finishes = at.disk.would_finish(lane, world.now());
+  if (finishes && world.lives().fire_trap(at, name_of(task.action), task.cause, world.now())) {
+    return false;
+  }
+  const auto done = at.disk.finish(lane, world.schedule(), at.starts);
+  if (!done) return false;
+  record.what = *done;
+  at.node->on_disk_done();
+  if (world.lives().has_sprung()) {  // the operation is done, and the node never hears of it
+    world.lives().set_sprung_by(record.event);
+    return true;
+  }
+  if (done->refused) {
+    drive(world, at,
+          node::DiskRefused{.lane = lane, .sequence = done->sequence, .error = done->error},
+          record);
+  } else {
+    drive(world, at, node::DiskDone{.lane = lane, .up_to = done->sequence}, record);
+  }
+  return true;
+}
+
+bool on_read_done(World& world, const Pending& pending, StepRecord& record) {
+  Host& at = world.host(record.node);
+  const Disk::Read read = at.disk.finish_read(pending.argument);
+  record.what = ReadFinished{.file = read.asked.file,
+                             .offset = read.asked.offset,
+                             .length = read.asked.length,
+                             .failed = !read.bytes.has_value()};
+  record.read = read.asked.id;
+  if (read.bytes) record.brought = read.bytes->size();
+  drive(world, at, node::ReadDone{.id = read.asked.id, .bytes = read.bytes}, record);
+  return true;
+}
+
+// ---- Clients --------------------------------------------------------------------------------
+
+/// The state of a user's type on the running node that has applied most; null: there is none.
+const AnyMachine* newest_state(std::span<const Host> hosts) {
+  const SimNode* newest = nullptr;
+  for (const Host& at : hosts) {
+    if (!at.running || at.node->phase() != node::Phase::running) continue;
+    if (newest == nullptr || at.node->applied_index() > newest->applied_index()) {
+      newest = &*at.node;
+    }
+  }
+  return newest == nullptr ? nullptr : newest->typed_state();
+}
+
+bool on_request(World& world, const Pending& pending, StepRecord& record) {
+  Host& at = world.host(record.node);
+  if (!at.running) {
+    world.clients().refuse(pending.argument, world.schedule(),
+                           pending.cause);  // This is no event.
+    return false;
+  }
+  if (!world.clients().arrives(pending.argument)) return false;
+  const Clients::Parcel& parcel = world.clients().parcel(pending.argument);
+  record.what = RequestArrived{
+      .client = parcel.client, .operation = parcel.operation, .connection = parcel.connection};
+  drive(world, at,
+        node::ClientRequest{.client = node::ClientId{parcel.connection},
+                            .request = node::RequestId{parcel.request},
+                            .command = parcel.bytes,
+                            .more_follow = world.options().node.gathers_requests},
+        record);
+  world.clients().release(pending.argument);
+  return true;
+}
+
+bool on_client(World& world, const Pending& pending, StepRecord& record) {
+  if (pending.kind == EventKind::client_gone) {
+    const auto left = world.clients().leave(pending.argument);
+    if (!left) return false;
+    record.what = *left;
+    Host& at = world.host(record.node);
+    SNOWFLK_ASSERT(at.running);  // a crash ends its connections
+    drive(world, at, node::ClientGone{.client = node::ClientId{pending.argument}}, record);
+    return true;
+  }
+  record.node = {};
+  if (pending.kind == EventKind::client_think) {
+    world.system().route_clients(world);
+    const bool is_typed = kv::service_of(world.options().type).type() != nullptr;
+    const auto invoked = world.clients().think(
+        pending.argument, is_typed ? newest_state(world.lives().hosts()) : nullptr,
+        world.schedule(), world.current());
+    if (invoked) record.what = *invoked;
+    return invoked.has_value();
+  }
+  std::optional<Returned> returned;
+  if (pending.kind == EventKind::client_reply) {
+    returned = world.clients().take_reply(pending.argument, world.schedule(), world.current());
+  } else if (pending.kind == EventKind::client_broken) {
+    returned = world.clients().notice_broken(pending.argument, world.schedule(), world.current());
+  } else {
+    returned = world.clients().give_up(pending.argument, world.schedule(), world.current());
+  }
+  if (returned) record.what = *returned;
+  return returned.has_value();
+}
+
+bool happen(World& world, const Pending& pending, StepRecord& record) {
+  switch (pending.kind) {
+    case EventKind::boot: return on_boot(world, pending, record);
+    case EventKind::wake: return on_wake(world, pending, record);
+    case EventKind::datagram: return on_datagram(world, pending, record);
+    case EventKind::stream_message: return on_stream_message(world, pending, record);
+    case EventKind::stream_up:
+    case EventKind::stream_down: return on_stream(world, pending, record);
+    case EventKind::stream_connect: {
+      const auto [first, second] = world.links().streams().ends(pending.argument);
+      const bool both =
+          world.can_connect(first, second) && world.links().reach_each_other(first, second);
+      world.links().streams().connect(pending.argument, both, world.schedule(), pending.cause);
+      return false;
+    }
+    case EventKind::stream_cut: {
+      const auto [first, second] = world.links().streams().ends_of(pending.argument);
+      const bool still_cut = !world.links().reach_each_other(first, second);
+      world.links().streams().cut_lasted(pending.argument, still_cut, world.schedule(),
+                                         pending.cause);
+      return false;
+    }
+    case EventKind::disk_done: return on_disk_done(world, pending, record);
+    case EventKind::read_done: return on_read_done(world, pending, record);
+    case EventKind::client_request: return on_request(world, pending, record);
+    case EventKind::client_think:
+    case EventKind::client_reply:
+    case EventKind::client_gone:
+    case EventKind::client_broken:
+    case EventKind::client_patience: return on_client(world, pending, record);
+    case EventKind::fault: return begin_fault(world, pending, record);
+    case EventKind::fault_goes_on: return continue_fault(world, pending, record);
+    case EventKind::crash: return on_crash(world, pending, record);
+    case EventKind::leave_out: return on_leave_out(world, pending, record);
+    case EventKind::scripted_input: return on_scripted_input(world, pending, record);
+    case EventKind::recorded: break;  // dispatch() has handled it.
+    case EventKind::resume: {
+      Host& at = world.host(record.node);
+      if (!at.paused || at.lasting == LastingFault::frozen) return false;
+      at.resume(world.schedule());
+      record.what = NodeResumed{};
+      return true;
+    }
+  }
+  return false;
+}
+
+}  // namespace
+
+bool dispatch(World& world, const Pending& pending, StepRecord& record) {
+  if (pending.kind == EventKind::recorded) return world.replay().step(world, pending, record);
+  if (pending.node != 0) {
+    Host& at = world.host(record.node);
+    if (is_void(at, pending)) {
+      if (pending.kind == EventKind::read_done) at.disk.drop_read(pending.argument);
+      return false;
+    }
+    // In the backlog of a paused node, a message would overtake those that a cut holds back.
+    const bool queues = pending.kind == EventKind::stream_message &&
+                        world.links().streams().is_behind_others(pending.argument);
+    if (!queues && defer(at, world.clients(), pending)) return false;
+  }
+  return happen(world, pending, record);
+}
+
+void dispatch_trap(World& world, StepRecord& record) {
+  record.cause = world.lives().sprung_by();
+  const Trap trap = world.lives().crash_trapped(world.surroundings());
+  const Host& at = world.host(trap.node);
+  record.at = world.now();
+  record.node = trap.node;
+  record.what = NodeCrashed{.kind = trap.crash};
+  record.stopped = true;
+  record.kept = kept_by(at, trap.unsynced);
+  if (!trap.comes_back) return;
+  const FaultClass kind = trap.loses_vote ? FaultClass::lost_vote : FaultClass::effect_crash;
+  world.faults().count(kind);
+  if (const auto on_trap = world.system().fault_effect(kind)->on_trap) on_trap(world, trap.node);
+  world.lives().boot_later(at, world.surroundings());
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,136 @@
+#include "sim/world/driver.hpp"
+
+#include <string>
+#include <utility>
+
+#include "sim/base/user/step_marks.hpp"
+#include "sim/base/user/user_frame.hpp"
+#include "sim/world/world.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+/// Lives for one perform(), and borrows the world and the host.
+class WorldDriver {
+ public:
+  WorldDriver(World& world, Host& host, std::vector<SendNote>& notes)
+      : world_(world), host_(host), notes_(notes) {}
+
+  void record(std::span<const node::Event> events);
+  void perform(const bitcask::DiskOp& op);
+  void perform(const bitcask::DiskRead& read);
+  void perform(const node::Send& send);
+  void perform(const node::Reply& reply);
+  void perform(const node::Halt& halt);
+  void wake_at(Instant deadline);
+
+ private:
+  /// Fires a trap that waits for this effect. Returns true if the node crashes before the effect.
+  /// Either way, a node whose trap has fired does nothing more in this step.
+  bool fires(std::string_view effect);
+  void send_future_frame(const node::Send& send);
+  [[nodiscard]] bool dead() const { return world_.lives().has_sprung(); }
+
+  World& world_;
+  Host& host_;
+  std::vector<SendNote>& notes_;
+};
+
+static_assert(node::Driver<WorldDriver>);
+
+bool WorldDriver::fires(std::string_view effect) {
+  return !world_.lives().traps().empty() &&
+         world_.lives().fire_trap(host_, effect, world_.current(), world_.now());
+}
+
+void WorldDriver::record(std::span<const node::Event> events) {
+  if (!events.empty()) host_.node->on_events(world_, host_, events);
+}
+
+// A trap on an operation fires when it is done (dispatch.cpp), not when it is issued.
+void WorldDriver::perform(const bitcask::DiskOp& op) {
+  if (dead()) return;
+  host_.disk.issue(op, world_.schedule(), host_.starts, world_.current());
+}
+
+void WorldDriver::perform(const bitcask::DiskRead& read) {
+  if (dead()) return;
+  host_.disk.issue(read, world_.schedule(), host_.starts, world_.current());
+}
+
+// Now and then, a node of a newer version sends a frame of an unknown kind before another frame. No
+// draw decides when, so a recorded schedule has the same frames.
+void WorldDriver::send_future_frame(const node::Send& send) {
+  host_.frames_sent += 1;
+  if (host_.frames_sent % kFramesPerFutureFrame != 1) return;
+  if (fires(kUnknownKind)) return;
+  std::vector<std::byte> frame;
+  // The number makes all frames differ, because a recorded frame is found by its bytes.
+  const u64 number = u64{host_.starts} << 32 | host_.frames_sent / kFramesPerFutureFrame;
+  const node::Options& own = host_.node->options();
+  append_future_frame({.cluster = own.cluster, .self = own.self, .minor = own.version},
+                      host_.version, number, frame);
+  node::Send future_frame = send;
+  future_frame.frame = frame;
+  world_.links().send(host_.id, future_frame, world_.present());
+}
+
+void WorldDriver::perform(const node::Send& send) {
+  if (dead()) return;
+  if (host_.version > 0) send_future_frame(send);
+  if (dead()) return;
+  if (!world_.lives().traps().empty() && fires(frame_name(send.frame))) return;
+  notes_.push_back(world_.links().send(host_.id, send, world_.present()));
+}
+
+void WorldDriver::perform(const node::Reply& reply) {
+  if (dead()) return;
+  if (fires("reply")) return;
+  world_.clients().answer(reply, world_.schedule(), world_.current());
+}
+
+// drive() ends the incarnation.
+void WorldDriver::perform(const node::Halt&) {}
+
+void WorldDriver::wake_at(Instant deadline) {
+  if (host_.deadline != deadline) host_.deadline_cause = world_.current();
+  host_.set_deadline(deadline, world_.schedule());
+}
+
+}  // namespace
+
+bool targets_faults(const World& world) {
+  return world.faults().options().aimed_every != Duration{0} && !world.healed();
+}
+
+void order_aimed_fault(World& world, NodeId node, EventId cause) {
+  world.schedule().push_first(Pending{.at = world.now(),
+                                      .cause = cause,
+                                      .argument = Faults::aimed_at(node),
+                                      .kind = EventKind::fault});
+}
+
+void drive(World& world, Host& at, const node::Input& input, StepRecord& record) {
+  SNOWFLK_ASSERT(at.running);
+  SNOWFLK_ASSERT(!at.paused);
+  node::Effects& effects = world.buffers().effects;
+  record.stepped = true;
+  if (world.buffers().tap != nullptr) (*world.buffers().tap)(at, input, record);
+  step_marks() = step_marks() + 1;
+  at.node->step(at.clock.now(world.now()), input, effects);
+  step_marks() = step_marks() + 1;
+  WorldDriver driver{world, at, world.buffers().notes};
+  node::perform(effects, driver);
+
+  at.node->after_step(world, effects);
+  if (targets_faults(world) &&
+      world.aim().observe(at.id, at.node->phase(), at.node->raft(), effects, world.now())) {
+    order_aimed_fault(world, at.id, world.current());
+  }
+  // A Halt ends the incarnation, unless a trap does it already.
+  if (effects.halt.empty() || world.lives().has_sprung()) return;
+  world.lives().halt(at, effects.halt.front().kind, world.surroundings());
+  record.stopped = true;
+}
+
+}  // namespace snowflk::sim

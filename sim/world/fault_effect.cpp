@@ -1,0 +1,57 @@
+#include "sim/world/fault_effect.hpp"
+
+#include <algorithm>
+
+namespace snowflk::sim {
+
+const FaultEffect* find_effect(FaultClass kind,
+                               std::initializer_list<std::span<const FaultEffect>> tables) {
+  for (const auto table : tables) {
+    const auto found = std::ranges::find(table, kind, &FaultEffect::kind);
+    if (found != table.end()) return &*found;
+  }
+  return nullptr;
+}
+
+bool begin_fault(World& world, const Pending& pending, StepRecord& record) {
+  const System& system = world.system();
+  auto fault = world.faults().draw(pending.argument, system.fault_target(world), world.schedule());
+  if (!fault || !system.admit_fault(world, *fault)) return false;
+  if (world.faults().is_scripted()) {
+    const NodeId highest = world.members().highest();
+    const u32 added = 2 * set_of(highest) - 1;
+    fault->side &= added;
+    if (fault->node > highest || fault->side == added) return false;
+  }
+  record.node = {};
+  if (fault->is_aimed) world.faults().count(FaultClass::aimed);
+  SNOWFLK_ASSERT(system.supports(fault->kind));
+  if (!system.fault_effect(fault->kind)->begin(world, *fault, record)) return false;
+  world.faults().count(fault->kind);
+  record.aimed = fault->is_aimed;
+  return true;
+}
+
+bool continue_fault(World& world, const Pending& pending, StepRecord& record) {
+  if (world.healed()) return false;  // The healing has ended the fault.
+  const OngoingFault ongoing = world.ongoing().at(pending.argument);
+  const FaultEffect& effect = *world.system().fault_effect(ongoing.fault.kind);
+  record.node = {};
+  if (ongoing.begins) return effect.next_part(world, ongoing, pending.argument, record);
+  if (ongoing.cut != 0) world.links().mend(ongoing.cut, world.present());
+  effect.end(world, ongoing.fault, record);
+  return true;
+}
+
+Host& target_of(World& world, const Fault& fault, StepRecord& record) {
+  record.node = fault.node;
+  return world.host(fault.node);
+}
+
+void crash_and_restart(World& world, Host& at, CrashKind kind, StepRecord& record) {
+  record.stopped = true;
+  world.lives().end(at, kind, Unsynced::drawn, world.surroundings());
+  world.lives().boot_later(at, world.surroundings());
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,37 @@
+// How a class of faults acts on a world. The engine draws a fault (plan/faults.hpp), and asks the
+// system for its effect.
+#pragma once
+
+#include <span>
+
+#include "sim/world/world.hpp"
+
+namespace snowflk::sim {
+
+/// A result of false means that no event is recorded, and that the engine does not count the fault.
+struct FaultEffect {
+  FaultClass kind = FaultClass::process_crash;
+  bool (*begin)(World&, const Fault&, StepRecord&) = nullptr;
+  /// For an OngoingFault without `begins`, after its cuts are removed.
+  void (*end)(World&, const Fault&, StepRecord&) = nullptr;
+  /// For an OngoingFault with `begins`.
+  bool (*next_part)(World&, const OngoingFault&, u64 place, StepRecord&) = nullptr;
+  /// After a trap of this fault has crashed the node.
+  void (*on_trap)(World&, NodeId) = nullptr;
+};
+
+/// Null if none of the tables has the class.
+const FaultEffect* find_effect(FaultClass kind,
+                               std::initializer_list<std::span<const FaultEffect>> tables);
+
+/// Handles EventKind::fault.
+bool begin_fault(World& world, const Pending& pending, StepRecord& record);
+/// Handles EventKind::fault_goes_on.
+bool continue_fault(World& world, const Pending& pending, StepRecord& record);
+
+/// The host that the fault hits. Also names its node in `record`.
+Host& target_of(World& world, const Fault& fault, StepRecord& record);
+/// Ends the incarnation, and lets the supervisor start another.
+void crash_and_restart(World& world, Host& at, CrashKind kind, StepRecord& record);
+
+}  // namespace snowflk::sim

@@ -1,0 +1,77 @@
+#include "sim/world/frames.hpp"
+
+#include "sim/base/impossible.hpp"
+#include "sim/base/versions.hpp"
+#include "sim/world/world.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+/// Whether the node's newer version knows the frame's kind and this build does not: the node
+/// ignores the frame.
+bool is_known_future_frame(const Host& at, const Message& message) {
+  if (at.version <= 0 || message.damaged) return false;
+  const i64 version = version_of_kind(wire::kFrameMinor, message.bytes);
+  return version > 0 && version <= at.version;
+}
+
+void deliver_frame(World& world, Host& at, Message& message, StepRecord& record) {
+  FrameDelivered frame{.from = message.from,
+                       .channel = message.channel,
+                       .size = static_cast<u32>(message.bytes.size()),
+                       .damaged = message.damaged};
+  Bytes bytes = message.bytes;
+  if (!frame.damaged && message.impossible != Impossible::none &&
+      at.node->forge(message.impossible, message.from, message.bytes, world.buffers().forged)) {
+    frame.impossible = message.impossible;
+    world.links().count_impossible();
+    bytes = world.buffers().forged;
+  }
+  if (!frame.damaged) {
+    // Frames of the node's own version are of known kinds, so most need no second look.
+    frame.ahead = version_of_sender(world.options().node.minor, bytes) - at.version;
+    frame.foreign =
+        !understand(frame.ahead, 0) ||
+        (frame.ahead != 0 && version_of_kind(world.options().node.minor, bytes) > at.version);
+  }
+  frame.is_read = at.node->phase() == node::Phase::running;
+  frame.is_taken = frame.is_read && at.node->takes_frame(frame.from, message.bytes);
+  record.what = frame;
+  record.cause = message.cause;
+  record.bytes = message.bytes;
+  drive(world, at, node::FrameReceived{.from = message.from, .frame = bytes}, record);
+  if (!frame.is_read || frame.channel != node::Channel::stream) return;
+  // A driver closes the stream if the frame cannot be skipped.
+  const auto fault = frame_refusal(world.buffers().effects.events);
+  if (fault && wire::ends_stream(*fault)) {
+    world.links().streams().break_pair(at.id, frame.from, BreakKind::reset, world.schedule(),
+                                       world.current());
+  }
+}
+
+}  // namespace
+
+bool on_datagram(World& world, const Pending& pending, StepRecord& record) {
+  Message* message = world.links().arrive(pending.argument);
+  if (message == nullptr) return false;
+  Host& at = world.host(record.node);
+  if (at.running && !is_known_future_frame(at, *message)) {
+    deliver_frame(world, at, *message, record);
+  }
+  world.links().release(pending.argument);
+  return record.stepped;
+}
+
+bool on_stream_message(World& world, const Pending& pending, StepRecord& record) {
+  const NodeId from = world.links().streams().message(pending.argument).from;
+  Message* message =
+      world.links().streams().arrive(pending.argument, world.links().reach(from, record.node));
+  if (message == nullptr) return false;
+  Host& at = world.host(record.node);
+  SNOWFLK_ASSERT(at.running);  // a crash breaks the stream
+  if (!is_known_future_frame(at, *message)) deliver_frame(world, at, *message, record);
+  world.links().streams().release(pending.argument);
+  return record.stepped;
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,13 @@
+// How a frame reaches its node. Each function returns false if the node got no input.
+#pragma once
+
+#include "sim/base/record.hpp"
+#include "sim/base/time/schedule.hpp"
+#include "sim/world/driver.hpp"
+
+namespace snowflk::sim {
+
+bool on_datagram(World& world, const Pending& pending, StepRecord& record);
+bool on_stream_message(World& world, const Pending& pending, StepRecord& record);
+
+}  // namespace snowflk::sim

@@ -1,0 +1,106 @@
+// What stories, HTML reports and expectations read from a node. None of it affects a run, and a
+// node may leave out all of it.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/base/cloned.hpp"
+#include "sim/base/record.hpp"
+#include "sim/base/text/command_text.hpp"
+
+namespace snowflk::sim {
+
+class Disk;
+namespace story {
+struct Actor;
+}
+
+/// The node's background tasks.
+struct NodeActivity {
+  bool snapshotting = false;
+  bool merging = false;
+  bool installing = false;
+  bool repairing = false;
+};
+
+struct NodeStatus {
+  NodeActivity activity{};
+  bool is_full = false;
+  bool is_removed = false;
+  bool state_differs = false;
+  std::string_view refusal{};  // why it refuses to take part
+  LogIndex snapshot{};
+  LogIndex applied{};
+  LogIndex durable{};
+  u64 keys = 0;
+};
+
+/// A key with its value, both printable.
+struct PrintableKey {
+  std::string name;
+  std::string value;   // never empty
+  i64 expires_ms = 0;  // by the time of the log; 0: never
+};
+
+/// `text` as one word of a command, quoted if necessary.
+inline std::string shown_word(std::string_view text) {
+  std::string word;
+  append_value(word, text);
+  return word;
+}
+
+/// What a step has done besides its effects.
+struct StepNotes {
+  std::vector<std::string> printed{};
+  std::string failure{};  // why the node can take no further step
+  /// Set by a node that emits no events: whether the step is worth a line.
+  std::optional<bool> is_notable{};
+};
+
+class DescribedNode : public Polymorphic {
+ public:
+  [[nodiscard]] virtual NodeActivity activity() const { return {}; }
+  [[nodiscard]] virtual NodeStatus status() const { return {}; }
+  /// Refines the role and the label of a running node.
+  virtual void describe_role(story::Actor& /*actor*/) const {}
+  /// Empty if it has more than `most` keys.
+  [[nodiscard]] virtual std::vector<PrintableKey> keys(const Disk& /*disk*/, u32 /*most*/) const {
+    return {};
+  }
+  /// The value of `key`, which may be nil; nothing if it is unreadable.
+  [[nodiscard]] virtual std::optional<std::optional<std::string>> value_of(
+      const Disk& /*disk*/, std::string_view /*key*/) const {
+    return std::nullopt;
+  }
+  /// REQUIRES: its log has the entry.
+  [[nodiscard]] virtual std::vector<std::byte> command_at(const Disk& /*disk*/,
+                                                          LogIndex /*index*/) const {
+    return {};
+  }
+  /// Whether it drops all messages of `peer` without an event.
+  [[nodiscard]] virtual bool ignores(NodeId /*peer*/) const { return false; }
+
+  // The record is that of the node's latest event.
+  [[nodiscard]] virtual StepNotes notes(const StepRecord& /*record*/) const { return {}; }
+  /// A phrase for each action that is no event. Without `all`, only the important ones.
+  [[nodiscard]] virtual std::vector<std::string> describe_actions(const StepRecord& /*record*/,
+                                                                  bool /*all*/) const {
+    return {};
+  }
+
+  // If these return nothing, the usual phrase applies.
+  [[nodiscard]] virtual std::optional<std::string> describe_message(Bytes /*frame*/) const {
+    return std::nullopt;
+  }
+  [[nodiscard]] virtual std::optional<std::string> describe_event(
+      const raft::Event& /*event*/) const {
+    return std::nullopt;
+  }
+  [[nodiscard]] virtual std::optional<std::string> describe_fault(const Happening& /*what*/) const {
+    return std::nullopt;
+  }
+};
+
+}  // namespace snowflk::sim

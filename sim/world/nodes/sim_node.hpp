@@ -1,0 +1,112 @@
+// A node of the system under test, as the engine drives it. System::make_node() creates it, and one
+// object serves all incarnations. A `host` argument is the host that holds this node.
+#pragma once
+
+#include <memory>
+#include <typeinfo>
+
+#include "core/base/hash.hpp"
+#include "core/node/node.hpp"
+#include "sim/base/raft_view.hpp"
+#include "sim/base/step_view.hpp"
+#include "sim/base/time/schedule.hpp"
+#include "sim/world/nodes/described_node.hpp"
+
+namespace snowflk::sim {
+
+class Traps;
+class World;
+struct Host;
+struct Surroundings;
+struct UserCall;
+struct WorldOptions;
+namespace state {
+class Visitor;
+}
+
+/// What node::Booted borrows.
+struct BootBuffers {
+  std::vector<bitcask::FoundFile> files;
+  std::vector<std::byte> ids;
+};
+
+class SimNode : public DescribedNode {
+ public:
+  // ---- Copying -------------------------------------------------------------------------------
+
+  [[nodiscard]] virtual std::unique_ptr<SimNode> clone() const = 0;
+  /// Shows the visitor all state, so that worlds can be hashed and compared.
+  virtual void walk(state::Visitor& visitor) const = 0;
+  /// See World::fork().
+  virtual void fork(u64 /*number*/) {}
+
+  // ---- Starting and crashing -----------------------------------------------------------------
+
+  /// Writes the files that the node has when the world begins.
+  virtual void prepare_disk(Disk& /*disk*/, const WorldOptions& /*options*/) const {}
+  /// Does what a driver does before it steps a new process with node::Booted.
+  virtual void boot(Host& /*host*/, const Surroundings& /*world*/, BootBuffers& /*found*/) {}
+  /// Called after the disk has crashed.
+  virtual void crash(const Host& /*host*/, Unsynced /*unsynced*/, Traps& /*traps*/) {}
+  [[nodiscard]] virtual bool may_restart() const { return true; }
+
+  // ---- Stepping ------------------------------------------------------------------------------
+
+  virtual void step(const node::Now& now, const node::Input& input, node::Effects& effects) = 0;
+  /// Called with the events of a step, if it has any, before its other effects are executed.
+  virtual void on_events(World& /*world*/, Host& /*host*/,
+                         std::span<const node::Event> /*events*/) {}
+  /// Called after they are executed.
+  virtual void after_step(World& /*world*/, const node::Effects& /*effects*/) {}
+  /// Called when a disk operation completes, even if the node crashes before it gets that input.
+  virtual void on_disk_done() {}
+  /// Adds the results of the last step that its effects do not show.
+  virtual void add_to_digest(Digest& /*digest*/) const {}
+  /// The calls into a user's code in the last step.
+  virtual void append_calls(std::vector<UserCall>& /*calls*/) const {}
+  /// Adds what only the checkers of its own system read.
+  virtual void complete_view(StepView& /*view*/) const {}
+
+  // ---- Faults --------------------------------------------------------------------------------
+
+  /// By default, the wall clock jumps.
+  virtual void jump_clock(Host& host, Duration by, Schedule& schedule) const;
+  /// May reorder the inputs that have waited during a pause.
+  virtual void reorder_backlog(std::vector<Pending>& /*backlog*/, VirtualTime /*now*/) const {}
+  /// Writes the impossible message that replaces `sent`. False: there is none.
+  virtual bool forge(Impossible kind, NodeId from, Bytes sent,
+                     std::vector<std::byte>& frame) const {
+    return write_impossible(kind, raft(), options().version, from, sent, frame);
+  }
+  /// Where the payload of an entry begins on the disk. REQUIRES: it is durable and not empty.
+  [[nodiscard]] virtual std::optional<bitcask::RecordLocation> locate(LogIndex /*index*/) const {
+    return std::nullopt;
+  }
+
+  // ---- State. A stopped node keeps its last one. -----------------------------------------------
+
+  [[nodiscard]] virtual const node::Options& options() const = 0;
+  [[nodiscard]] virtual node::Phase phase() const = 0;
+  /// Null unless it runs core/raft now.
+  [[nodiscard]] virtual const raft::Raft* raft() const { return nullptr; }
+  /// Nothing unless it runs some Raft now.
+  [[nodiscard]] virtual std::optional<RaftView> view() const { return view_of(raft()); }
+  [[nodiscard]] virtual LogIndex applied_index() const { return {}; }
+  [[nodiscard]] virtual LogIndex durable_index() const { return {}; }
+  [[nodiscard]] virtual u64 state_digest() const { return 0; }
+  /// Null unless it replicates a user's type.
+  [[nodiscard]] virtual const AnyMachine* typed_state() const { return nullptr; }
+  /// False if it would discard this intact frame unread.
+  [[nodiscard]] virtual bool takes_frame(NodeId /*from*/, Bytes /*frame*/) const { return true; }
+  /// Whether a deadline of zero means that work is ready, and not that a timer has expired.
+  [[nodiscard]] virtual bool yields_between_tasks() const { return false; }
+
+  /// For the node's own system. REQUIRES: its class is exactly T.
+  template <class T>
+  [[nodiscard]] const T& as() const {
+    SNOWFLK_ASSERT(typeid(*this) == typeid(T));
+    return static_cast<const T&>(*this);
+  }
+};
+
+}  // namespace snowflk::sim
