@@ -31,10 +31,12 @@ Source read_source(const fs::path& top, const fs::path& file) {
           std::string{std::istreambuf_iterator<char>{stream}, std::istreambuf_iterator<char>{}}};
 }
 
-/// Packages of others, archives and pictures hold no text of ours.
+/// Third-party packages, caches, archives and images are not checked.
 bool is_foreign(const fs::path& file) {
   return file.extension() == ".gz" || file.extension() == ".gif" ||
-         std::ranges::any_of(file, [](const fs::path& part) { return part == "node_modules"; });
+         std::ranges::any_of(file, [](const fs::path& part) {
+           return part == "node_modules" || part == "__pycache__";
+         });
 }
 
 std::vector<Source> read_tree(const fs::path& top) {
@@ -74,6 +76,7 @@ int check_tree(const fs::path& top) {
     add(snowflk::tidy::check_layout(source));
   }
   add(snowflk::tidy::check_unused_headers(sources));
+  add(snowflk::tidy::check_cycles(sources));
   const int code = report(findings);
   std::cout << to_text(snowflk::tidy::figures_of(sources)) << "\n";
   return code;

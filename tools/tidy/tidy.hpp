@@ -52,6 +52,11 @@ std::vector<Finding> check_layout(const Source& source);
 /// Headers that no file in `sources` includes.
 std::vector<Finding> check_unused_headers(std::span<const Source> sources);
 
+/// Include cycles in C++ and TypeScript: between files, and between sibling folders at any depth.
+/// The files directly in a folder count as one sibling of its subfolders. Every file or folder on
+/// a cycle appears in at least one finding.
+std::vector<Finding> check_cycles(std::span<const Source> sources);
+
 /// Symbols that the core's archive needs from outside and that are not allowed. `nm` is the output
 /// of `nm -P -g ARCHIVE`.
 std::vector<Finding> check_symbols(std::string_view archive, std::string_view nm);
