@@ -1,5 +1,5 @@
 // Compares the storage engine with LevelDB, RocksDB and LMDB: elapsed times in one run, on one
-// disk. The stores take turns.
+// disk. The stores take turns at each load, in an order that alternates.
 #include "tests/bench/storage.hpp"
 
 #include <dlfcn.h>
@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <chrono>
 #include <cstdio>
@@ -29,7 +30,7 @@ constexpr std::size_t kStoredKeys = 200'000;
 /// These fill two segments. With fewer, one load would get the snapshots and merges of all.
 constexpr std::size_t kPuts = 5 * kStoredKeys;
 constexpr std::size_t kBatch = 1'000;
-constexpr std::size_t kSingles = 300;
+constexpr std::size_t kSingles = 3'000;
 constexpr std::size_t kGets = 200'000;
 constexpr int kStorageRounds = 5;
 
@@ -46,6 +47,8 @@ std::vector<StoreKind> compared_stores() {
     }
     kinds.push_back({"other", static_cast<const StoreKind*>(kind)->open});
   }
+  const char* const peers = std::getenv("PEERS");
+  if (peers != nullptr && std::string_view{peers} == "none") return kinds;
   for (const StoreKind& kind : peer_stores()) kinds.push_back(kind);
   return kinds;
 }
@@ -69,16 +72,18 @@ struct Measured {
   std::map<std::string_view, std::vector<double>> rates{};  // operations a second
 };
 
-void measure(Measured& it, std::span<const Pair> pairs, std::span<const std::string> asked) {
-  for (const PutLoad& load : kPutLoads) {
-    const double seconds = seconds_of([&] {
-      for (std::size_t at = 0; at < load.count; at += load.at_once) {
-        it.store->put(pairs.subspan(at % kStoredKeys, load.at_once),
-                      load.syncs || at + load.at_once == load.count);
-      }
-    });
-    it.rates[load.what].push_back(static_cast<double>(load.count) / seconds);
-  }
+void measure_puts(Measured& it, const PutLoad& load, std::span<const Pair> pairs) {
+  ::sync();  // A store must not pay for the dirty pages and deleted files of the previous one.
+  const double seconds = seconds_of([&] {
+    for (std::size_t at = 0; at < load.count; at += load.at_once) {
+      it.store->put(pairs.subspan(at % kStoredKeys, load.at_once),
+                    load.syncs || at + load.at_once == load.count);
+    }
+  });
+  it.rates[load.what].push_back(static_cast<double>(load.count) / seconds);
+}
+
+void measure_gets(Measured& it, std::span<const std::string> asked) {
   it.store.reset();
   it.store = it.kind.open(it.directory);
   for (const std::string_view what : kGetLoads) {
@@ -152,7 +157,12 @@ void bench_storage() {
       pairs.emplace_back(key_of(at * 7919 % kStoredKeys), value);
     }
     for (u64 at = 0; at < kGets; ++at) asked.push_back(key_of(random.below(kStoredKeys)));
-    for (Measured& each : all) measure(each, pairs, asked);
+    std::vector<std::reference_wrapper<Measured>> order{all.begin(), all.end()};
+    if (round % 2 == 1) std::ranges::reverse(order);
+    for (const PutLoad& load : kPutLoads) {
+      for (Measured& each : order) measure_puts(each, load, pairs);
+    }
+    for (Measured& each : order) measure_gets(each, asked);
     for (const PutLoad& load : kPutLoads) {
       if (load.syncs) bare.rates[load.what].push_back(bare_appends(place, load));
     }
