@@ -1,6 +1,6 @@
 # snowflk_embed(TARGET FUNCTION PATH [file...]): compiles text files into TARGET.
 #
-# Defines snowflk::tools::FUNCTION(). If PATH is a file, the function returns its text as a
+# Defines snowflk::host::FUNCTION(). If PATH is a file, the function returns its text as a
 # std::string_view. If PATH is a folder, it returns the given files in it, in their order, as a
 # std::span<const EmbeddedFile>.
 function(snowflk_embed target function path)
@@ -22,7 +22,7 @@ function(snowflk_embed target function path)
   file(CONFIGURE OUTPUT ${source} @ONLY CONTENT [[
 #pragma GCC diagnostic ignored "-Woverlength-strings"
 #include "sim/host/base/embedded_file.hpp"
-namespace snowflk::tools {
+namespace snowflk::host {
 using namespace std::string_view_literals;
 @type@ @function@() {
 @body@

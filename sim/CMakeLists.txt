@@ -4,8 +4,8 @@ snowflk_need_fmt()
 snowflk_need_json()
 file(GLOB_RECURSE sim_sources CONFIGURE_DEPENDS *.cpp)
 snowflk_take(host_sources sim_sources host)  # host/CMakeLists.txt builds these.
-if(CMAKE_CXX_COMPILER_TARGET MATCHES "^wasm")  # It has no processes.
-  snowflk_take(worker_sources sim_sources workers)
+if(NOT CMAKE_CXX_COMPILER_TARGET MATCHES "^wasm")  # WebAssembly has no processes.
+  snowflk_take(worker_sources host_sources host/workers)  # They implement base/workers.hpp.
 endif()
 
 # The thread sanitizer is for the server, and the simulator has one thread. So it gets exactly the
@@ -23,11 +23,8 @@ endif()
 
 # snowflk_sim_run has what `sim run` needs. That is all but the searches, and what reads past runs.
 snowflk_take(other_sources sim_sources hunt play search timeline
-  chain/compare.cpp chain/read_line.cpp history/edn.cpp
-  history/first_values.cpp history/history_edn.cpp history/history_events.cpp
-  history/history_json.cpp history/history_lines.cpp page/history_labels.cpp page/history_page.cpp
-  scenario/file/key_tables.cpp scenario/file/schema.cpp swarm/chosen_world.cpp)
-add_library(snowflk_sim_run OBJECT ${sim_sources})
+  chain/read history/read page/history scenario/file/schema swarm/chosen)
+add_library(snowflk_sim_run OBJECT ${sim_sources} ${worker_sources})
 add_library(snowflk_sim STATIC $<TARGET_OBJECTS:snowflk_sim_run> ${other_sources})
 foreach(target snowflk_sim snowflk_sim_run)
   target_link_libraries(${target} PUBLIC snowflk_core PRIVATE

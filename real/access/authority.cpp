@@ -58,7 +58,7 @@ template <class Write>
 Result<std::string> write_beside(const std::string& path, mode_t mode, Write write) {
   std::string name = path + ".XXXXXX";
   const Fd fd{::mkostemp(name.data(), O_CLOEXEC)};
-  if (!fd.open()) return std::unexpected{system_failure("write " + path)};
+  if (!fd.open()) return fail_errno("write " + path);
   const openssl::Owned<BIO> file{BIO_new_fd(fd.get(), BIO_NOCLOSE)};
   if (write(file.get()) == 1 && ::fchmod(fd.get(), mode) == 0 && ::fsync(fd.get()) == 0) {
     return name;
@@ -151,7 +151,7 @@ Result<bool> make_authority(const std::string& directory) {
   if (auto ready = openssl::load(); !ready) return std::unexpected{ready.error()};
   std::error_code error;
   std::filesystem::create_directories(directory, error);
-  if (error) return std::unexpected{system_failure("make " + directory, error.value())};
+  if (error) return fail_errno("make " + directory, error.value());
   const TlsFiles files = files_of_certificate(directory, "ca");
   if (std::filesystem::exists(files.cert, error) || std::filesystem::exists(files.key, error)) {
     return false;

@@ -37,9 +37,7 @@ Result<PasswordHash> PasswordHash::make(std::string_view password) {
   PasswordHash hash;
   const bool salted = RAND_bytes(hash.salt_.data(), static_cast<int>(hash.salt_.size())) == 1;
   const auto digest = salted ? hash.derive(password) : std::nullopt;
-  if (!digest) {
-    return std::unexpected{Failure{"cannot hash the password: " + openssl::take_error()}};
-  }
+  if (!digest) return fail("cannot hash the password: " + openssl::take_error());
   hash.digest_ = *digest;
   return hash;
 }

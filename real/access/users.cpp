@@ -58,11 +58,9 @@ Users::Users() { by_name_.emplace(kDefaultUser, std::make_shared<User>()); }
 Result<Users> Users::parse(std::string_view text, const std::string& path) {
   Users users;
   users.by_name_.clear();
-  for (u64 number = 1; !text.empty(); ++number) {
-    const std::string line{text.substr(0, text.find_first_of("\r\n"))};
-    text.remove_prefix(line.size());
-    if (text.starts_with('\r')) text.remove_prefix(1);
-    if (text.starts_with('\n')) text.remove_prefix(1);
+  std::istringstream lines{with_lf_endings(text)};
+  std::string line;
+  for (u64 number = 1; std::getline(lines, line); ++number) {
     const auto read = user_in(line);
     if (!read) return lasting_failure(fmt::format("{}:{}: {}", path, number, read.error()));
     const std::optional<User>& user = *read;

@@ -15,7 +15,7 @@ namespace {
 
 /// Raises the limit of open files. Returns how many a directory may keep open: a copy has two
 /// directories, and files that it writes.
-std::size_t kept_open_max() {
+std::size_t open_file_budget() {
   rlimit limit{};
   if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return 0;
   const rlimit raised{.rlim_cur = limit.rlim_max, .rlim_max = limit.rlim_max};
@@ -31,22 +31,17 @@ Fd open_to_read(const std::string& directory, bitcask::FileId file) {
 
 }  // namespace
 
-std::expected<DataDirectory, AdminError> DataDirectory::open(const std::string& path) {
-  const auto problem = [&](AdminError::Kind kind, const std::string& what) {
-    return std::unexpected{AdminError{kind, path + ": " + what}};
-  };
-  const auto failed = [](const Failure& failure) {
-    return std::unexpected{AdminError{AdminError::io, failure.text}};
-  };
+AdminResult<DataDirectory> DataDirectory::open(const std::string& path) {
   const auto names = names_in(path);
   if (!names && (names.error().error == ENOENT || names.error().error == ENOTDIR)) {
-    return problem(AdminError::bad_argument, "not a directory");
+    return admin_error(AdminError::bad_argument, path + ": not a directory");
   }
-  if (!names) return failed(names.error());
-  if (const auto type = check_type_is_readable(path); !type) return failed(type.error());
+  if (!names) return admin_error(AdminError::io, names.error().text);
+  const auto type = check_type_is_readable(path);
+  if (!type) return admin_error(AdminError::io, type.error().text);
   DataDirectory directory;
   directory.path_ = path;
-  const std::size_t open_max = kept_open_max();
+  const std::size_t open_max = open_file_budget();
   for (const std::string& name : *names) {
     const auto file = bitcask::parse_file_name(name);
     if (!file || file->kind == bitcask::FileKind::reserve) continue;
@@ -54,24 +49,23 @@ std::expected<DataDirectory, AdminError> DataDirectory::open(const std::string& 
     if (!fd.open() && errno == ENOENT) continue;
     struct stat status{};
     if (!fd.open() || ::fstat(fd.get(), &status) != 0) {
-      return failed(system_failure("open " + path_of(path, *file)));
+      return admin_error(AdminError::io, system_failure("open " + path_of(path, *file)).text);
     }
     // A numbered file can safely be reopened later: its name is never reused for another file.
     if (directory.files_.size() >= open_max && bitcask::is_numbered(file->kind)) fd.reset();
     directory.files_.emplace(*file, File{std::move(fd), static_cast<u64>(status.st_size)});
   }
   if (directory.files_.empty()) {
-    return problem(AdminError::bad_argument, "it holds no files of a node");
+    return admin_error(AdminError::bad_argument, path + ": it holds no files of a node");
   }
   return directory;
 }
 
-std::expected<DataDirectory, AdminError> DataDirectory::open(const std::string& path,
-                                                             const AnyType* type) {
+AdminResult<DataDirectory> DataDirectory::open(const std::string& path, const AnyType* type) {
   auto directory = open(path);
   if (!directory) return directory;
   const auto other = typed::program_difference(type, read_type(path), typed::Growth::allowed);
-  if (other) return std::unexpected{AdminError{AdminError::bad_argument, path + ": " + *other}};
+  if (other) return admin_error(AdminError::bad_argument, path + ": " + *other);
   return directory;
 }
 

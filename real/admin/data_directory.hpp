@@ -5,6 +5,8 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
+#include <variant>
 #include <vector>
 
 #include "core/bitcask/format/directory_ids.hpp"
@@ -20,44 +22,50 @@ struct AdminError {
   std::string message;
 };
 
+template <class T>
+using AdminResult = std::expected<T, AdminError>;
+
+inline std::unexpected<AdminError> admin_error(AdminError::Kind kind, std::string message) {
+  return std::unexpected{AdminError{kind, std::move(message)}};
+}
+
 class DataDirectory {
  public:
   /// Opens all files at once, so they stay readable even if a running node removes them. If there
   /// are more than the limit of open files allows, the others are opened for each read.
-  static std::expected<DataDirectory, AdminError> open(const std::string& path);
+  static AdminResult<DataDirectory> open(const std::string& path);
   /// Also checks that the directory holds data of `type`. Null means the key-value store.
-  static std::expected<DataDirectory, AdminError> open(const std::string& path,
-                                                       const AnyType* type);
+  static AdminResult<DataDirectory> open(const std::string& path, const AnyType* type);
 
   [[nodiscard]] const std::string& path() const { return path_; }
-  /// Nothing: there is no such file.
+  /// Returns nothing if the file does not exist.
   [[nodiscard]] std::optional<u64> size_of(bitcask::FileId file) const;
-  /// Fewer bytes if the file ends. Borrowed until the next read.
+  /// Returns fewer bytes at the end of the file. They are valid until the next read.
   std::expected<Bytes, bitcask::DiskError> read(bitcask::FileId file, u64 offset, u64 length);
-  /// Calls take(offset, bytes) for a range, piece by piece, while it returns true. False: the range
-  /// was not taken whole.
-  template <class Take>
-  bool read_range(bitcask::FileId file, u64 offset, u64 end, Take&& take) {
+  /// Calls visit(offset, bytes) for each chunk of a range. Stops and returns false if a read fails
+  /// or `visit` returns false.
+  template <class Visit>
+  bool read_range(bitcask::FileId file, u64 offset, u64 end, Visit&& visit) {
     while (offset < end) {
       const auto bytes = read(file, offset, std::min<u64>(end - offset, bitcask::kReadBytesMax));
-      if (!bytes || bytes->empty() || !take(offset, *bytes)) return false;
+      if (!bytes || bytes->empty() || !visit(offset, *bytes)) return false;
       offset += bytes->size();
     }
     return true;
   }
 
   /// The first read that failed with a system error. Conclusions since then may be wrong, so they
-  /// must not be reported as damage.
+  /// must not be reported as corruption.
   [[nodiscard]] const std::optional<AdminError>& failure() const { return failure_; }
 
   bitcask::MetaChoice meta();
-  /// Nothing: no file with ids is intact.
+  /// Returns nothing if no ids file is intact.
   std::optional<bitcask::DirectoryIds> ids();
-  /// The manifest that `meta` names. Nothing: it is damaged or missing.
+  /// The manifest that `meta` names. Returns nothing if it is corrupt or missing.
   std::optional<bitcask::Manifest> manifest(const bitcask::Meta& meta);
-  /// The id of this directory; 0: it has none.
+  /// The id of this directory, or 0 if it has none.
   u64 id();
-  /// What a start would find.
+  /// Runs the node's recovery without writing anything.
   bitcask::Recovery recover();
 
  private:

@@ -33,8 +33,8 @@ std::vector<bitcask::FileId> listed_files(const bitcask::Manifest& manifest,
   return files;
 }
 
-/// Takes `directory` if it succeeds. The error names a file that is damaged or missing.
-std::expected<CopySource, std::string> source_in(DataDirectory& directory) {
+/// Moves from `directory` on success. The error names a file that is corrupt or missing.
+std::expected<CopySource, std::string> read_source(DataDirectory& directory) {
   // This is read first, so that a running node cannot record a batch that the copy will lack.
   const u64 id = directory.id();
   const auto recorded = directory.read(bitcask::kLogEndFile, 0, bitcask::kLogEndBytes);
@@ -54,9 +54,9 @@ std::expected<CopySource, std::string> source_in(DataDirectory& directory) {
                     log_end};
 }
 
-/// Tells logs of equal length apart: by the last entry, whose stamp no other cluster has, or else
-/// by the snapshot that includes it.
-u64 hash_of_end(bitcask::Recovery& recovery, DataDirectory& directory) {
+/// Distinguishes logs of equal length. Hashes the last entry, whose timestamp is unique to its
+/// cluster, or the snapshot that includes that entry.
+u64 log_fingerprint(bitcask::Recovery& recovery, DataDirectory& directory) {
   const bitcask::BuiltLog& log = recovery.log();
   if (!log.entries.empty()) {
     const WallTime time = log.tail.empty() ? log.places.back().time : log.tail.back().row.time;
@@ -78,13 +78,13 @@ u64 hash_of_end(bitcask::Recovery& recovery, DataDirectory& directory) {
 
 /// The last batch with data, for a directory without an id.
 std::optional<bitcask::LogEndRecord> last_batch_of(const bitcask::Recovery& recovery) {
-  const bitcask::LogJudgement& judgement = recovery.judgement();
-  for (auto kept = judgement.kept.rbegin(); kept != judgement.kept.rend(); ++kept) {
-    const bitcask::JudgedPiece& judged = judgement.pieces[*kept];
-    const bitcask::SegmentScan& scan = recovery.scans()[judged.segment];
-    const bitcask::Piece& piece = scan.pieces[judged.piece];
+  const bitcask::LogJudgement& classes = recovery.judgement();
+  for (auto kept = classes.kept.rbegin(); kept != classes.kept.rend(); ++kept) {
+    const bitcask::JudgedPiece& classified = classes.pieces[*kept];
+    const bitcask::SegmentScan& scan = recovery.scans()[classified.segment];
+    const bitcask::Piece& piece = scan.pieces[classified.piece];
     if ((piece.header.flags & bitcask::kBatchWitness) != 0) continue;
-    return bitcask::LogEndRecord{.batch = {scan.header.incarnation, judged.sequence},
+    return bitcask::LogEndRecord{.batch = {scan.header.incarnation, classified.sequence},
                                  .segment = scan.header.segment,
                                  .offset = piece.offset,
                                  .seed = bitcask::segment_seed(scan.header)};
@@ -94,41 +94,42 @@ std::optional<bitcask::LogEndRecord> last_batch_of(const bitcask::Recovery& reco
 
 class Copier {
  public:
-  Copier(CopySource& source, const Directory& to, const std::optional<NewOwner>& owner)
-      : source_(source), to_(to), files_(to), owner_(owner) {}
+  Copier(CopySource& source, const Directory& to, const std::optional<RestoreTarget>& restore)
+      : source_(source), to_(to), files_(to), restore_(restore) {}
 
-  /// The backup mark is written first and removed last, so that no node starts on a partial copy.
-  std::expected<CopyMade, AdminError> run() {
-    const Fd mark{::openat(to_.fd(), kBackupMark, O_WRONLY | O_CREAT | O_CLOEXEC, 0600)};
-    if (!mark.open()) fail(system_failure(std::string{"make "} + kBackupMark).text);
-    const auto typed = claim_type(to_, read_type(source_.directory.path()));
+  /// The backup marker is written first and removed last, so that no node starts on a partial copy.
+  AdminResult<CopyStats> run() {
+    const Fd marker{::openat(to_.fd(), kBackupMark, O_WRONLY | O_CREAT | O_CLOEXEC, 0600)};
+    if (!marker.open()) fail(system_failure(std::string{"make "} + kBackupMark).text);
+    const std::string type = read_type(source_.directory.path());
+    const auto typed = type.empty() ? Result<void>{} : write_type(to_, type);
     if (!typed) fail(typed.error().text);
     perform(bitcask::SyncDirectory{});
     find_end();
     for (const bitcask::FileId file : listed_files(source_.manifest, source_.directory)) copy(file);
     write_metadata();
     write_log_end(source_.log_end, 0);  // verify() fails if the source has lost the end of its log.
-    verify(may_mark());
+    verify(may_mark_corrupt());
     write_log_end({{last_batch_}}, 0);
-    if (owner_ && !problem_) hand_over();
+    if (restore_ && !error_) finish_restore();
     // A restore takes its default members from there.
-    if (!owner_ && source_.ids && !source_.ids->members.empty()) write_ids(*source_.ids);
-    if (problem_) return std::unexpected{*problem_};
-    return made_;
+    if (!restore_ && source_.ids && !source_.ids->members.empty()) write_ids(*source_.ids);
+    if (error_) return std::unexpected{*error_};
+    return stats_;
   }
 
  private:
   void fail(const std::string& what) {
-    if (!problem_) problem_ = {AdminError::io, to_.path() + ": " + what};
+    if (!error_) error_ = {AdminError::io, to_.path() + ": " + what};
   }
-  void blame_source(AdminError::Kind kind, const std::string& what) {
-    if (!problem_) problem_ = source_.directory.failure();
-    if (!problem_) problem_ = {kind, source_.directory.path() + ": " + what};
+  void fail_source(AdminError::Kind kind, const std::string& what) {
+    if (!error_) error_ = source_.directory.failure();
+    if (!error_) error_ = {kind, source_.directory.path() + ": " + what};
   }
   bool perform(const bitcask::DiskAction& action) {
-    if (problem_) return false;
-    if (const auto failure = files_.perform(action)) problem_ = {AdminError::io, failure->text};
-    return !problem_;
+    if (error_) return false;
+    if (const auto failure = files_.perform(action)) error_ = {AdminError::io, failure->text};
+    return !error_;
   }
   void write_file(bitcask::FileId file, Bytes bytes) {
     perform(bitcask::Create{.file = file, .size = bytes.size()});
@@ -143,9 +144,9 @@ class Copier {
   }
 
   /// Finds the last complete batch of a log that may grow. All bytes before its end stay as they
-  /// are. A backup does not grow, so all of it is copied, and judged.
+  /// are. A backup does not grow, so all of it is copied and verified.
   void find_end() {
-    if (owner_) return;
+    if (restore_) return;
     const auto& rows = source_.manifest.segments;
     for (auto row = rows.rbegin();
          row != rows.rend() && row->incarnation == rows.back().incarnation; ++row) {
@@ -176,22 +177,22 @@ class Copier {
       return bitcask::all_zero(bytes) ||
              perform(bitcask::Write{.file = file, .offset = offset, .bytes = bytes});
     });
-    if (!read) blame_source(AdminError::io, "cannot read " + file_name(file));
-    if (owner_) name_owner(file);
+    if (!read) fail_source(AdminError::io, "cannot read " + file_name(file));
+    if (restore_) rewrite_header(file);
     perform(bitcask::Sync{.file = file});
     files_.forget(bitcask::Unlink{.file = file});  // Closes it.
-    made_.files += 1;
-    made_.bytes += size;
+    stats_.files += 1;
+    stats_.bytes += size;
   }
 
-  void name_owner(bitcask::FileId file) {
+  void rewrite_header(bitcask::FileId file) {
     std::vector<std::byte> bytes;
     if (file.kind == bitcask::FileKind::merged) {
-      bitcask::encode_merged_header({.identity = owner_->identity, .number = file.number}, bytes);
+      bitcask::encode_merged_header({.identity = restore_->identity, .number = file.number}, bytes);
     } else if (const auto header =
                    file.kind == bitcask::FileKind::segment ? header_of(file) : std::nullopt) {
       bytes.resize(bitcask::kSegmentHeaderBytes);
-      bitcask::encode_segment_header(with_owner(*header, owner_->identity), bytes);
+      bitcask::encode_segment_header(with_owner(*header, restore_->identity), bytes);
     }
     perform(bitcask::Write{.file = file, .offset = 0, .bytes = bytes});
   }
@@ -199,9 +200,9 @@ class Copier {
   void write_metadata() {
     bitcask::Manifest manifest = source_.manifest;
     bitcask::Meta meta = source_.meta;
-    if (owner_) {
-      manifest.identity = meta.identity = owner_->identity;
-      manifest.members = owner_->members;
+    if (restore_) {
+      manifest.identity = meta.identity = restore_->identity;
+      manifest.members = restore_->members;
       meta.has_ids = true;
     }
     std::vector<std::byte> bytes;
@@ -209,7 +210,7 @@ class Copier {
     write_file({bitcask::FileKind::manifest, manifest.generation}, bytes);
     perform(bitcask::SyncDirectory{});
     meta.manifest_crc = bitcask::manifest_crc(bytes);
-    meta.generation = 1;  // It needs no earlier one as its proof.
+    meta.generation = 1;  // The first generation needs no predecessor.
     bytes.assign(bitcask::kMetaBytes, std::byte{0});
     bitcask::encode_meta(meta, MutableBytes{bytes}.subspan(bitcask::meta_slot_offset(1)));
     for (u64 number = 0; number < bitcask::kMetaFiles; ++number) {
@@ -232,61 +233,60 @@ class Copier {
     perform(bitcask::SyncDirectory{});
   }
 
-  /// Whether damaged values may be marked as lost: only in a cluster of one. Otherwise another
+  /// Whether corrupt values may be marked as lost: only in a cluster of one. Otherwise another
   /// member may have the value, and members that are restored one by one could end up different.
-  [[nodiscard]] bool may_mark() const {
-    const std::vector<NodeId> members = owner_ ? owner_->members : source_.members();
+  [[nodiscard]] bool may_mark_corrupt() const {
+    const std::vector<NodeId> members = restore_ ? restore_->members : source_.members();
     return members.size() == 1 && source_.meta.format >= bitcask::kSizedFormat;
   }
 
-  /// Adds a hint that marks the keys whose values are damaged in the source.
-  void mark_damage() {
+  /// Adds a hint that marks the keys whose values are corrupt in the source.
+  void mark_corrupt_values() {
     bitcask::Manifest& manifest = source_.manifest;
-    const SnapshotReport found =
-        judge_snapshot(manifest, source_.directory, RecordsWanted::damaged);
-    if (found.damaged_keys.empty()) return;
+    const SnapshotReport found = check_snapshot(manifest, source_.directory, RecordFilter::corrupt);
+    if (found.corrupt_keys.empty()) return;
     u64 number = 0;
     for (const bitcask::FileId file : listed_files(manifest, source_.directory)) {
       number = std::max(number, file.number + 1);
     }
     bitcask::HintEncoder encoder{number};
     std::vector<std::byte> bytes;
-    for (const std::string& key : found.damaged_keys) {
+    for (const std::string& key : found.corrupt_keys) {
       encoder.row(as_bytes(key), bitcask::kDamageMark.pack(), bytes);
     }
     encoder.finish(bytes);
     bytes.resize(bitcask::align_up(bytes.size(), bitcask::kBlockBytes));
     write_file({bitcask::FileKind::hint, number}, bytes);
     manifest.hints.push_back({.number = number, .bytes = bytes.size()});
-    made_.files += 1;
-    made_.bytes += bytes.size();
+    stats_.files += 1;
+    stats_.bytes += bytes.size();
     write_metadata();
   }
 
-  /// `marks`: damaged values are marked, and the copy is verified again.
-  void verify(bool marks) {
-    if (problem_) return;
+  /// With `mark_corrupt`, it marks corrupt values and verifies the copy again.
+  void verify(bool mark_corrupt) {
+    if (error_) return;
     auto copied = DataDirectory::open(to_.path());
     if (!copied) {
-      problem_ = copied.error();
+      error_ = copied.error();
       return;
     }
     bitcask::Recovery recovery = copied->recover();
     const SnapshotReport snapshot =
-        judge_snapshot(recovery.manifest(), *copied, RecordsWanted::damaged);
-    problem_ = copied->failure();
-    if (marks && !problem_ && recovery.reason().empty() && !snapshot.damaged_keys.empty()) {
-      mark_damage();
+        check_snapshot(recovery.manifest(), *copied, RecordFilter::corrupt);
+    error_ = copied->failure();
+    if (mark_corrupt && !error_ && recovery.reason().empty() && !snapshot.corrupt_keys.empty()) {
+      mark_corrupt_values();
       return verify(false);
     }
-    for (const std::string& damage :
-         {recovery.reason(), snapshot.damaged_hint, snapshot.damaged_record}) {
-      if (!damage.empty()) blame_source(AdminError::corruption, damage);
+    for (const std::string& message :
+         {recovery.reason(), snapshot.hint_error, snapshot.record_error}) {
+      if (!message.empty()) fail_source(AdminError::corruption, message);
     }
-    made_.last_index = recovery.log().last_index();
+    stats_.last_index = recovery.log().last_index();
     last_batch_ = last_batch_of(recovery);
-    if (owner_) end_hash_ = hash_of_end(recovery, *copied);
-    made_.damaged_values = snapshot.marked_keys.size();
+    if (restore_) fingerprint_ = log_fingerprint(recovery, *copied);
+    stats_.corrupt_values = snapshot.marked_keys.size();
   }
 
   bool write_ids(const bitcask::DirectoryIds& ids) {
@@ -296,25 +296,25 @@ class Copier {
       write_file({bitcask::FileKind::ids, number}, bytes);
     }
     write_log_end({{last_batch_}},
-                  bitcask::own_id(ids, owner_ ? owner_->members : source_.manifest.members));
+                  bitcask::own_id(ids, restore_ ? restore_->members : source_.manifest.members));
     return perform(bitcask::SyncDirectory{});
   }
 
-  /// The directory gets a new id. What its log says of the old cluster's members and directories
-  /// does not count.
-  void hand_over() {
+  /// Gives the directory a new id and removes the backup marker. The node will ignore what the log
+  /// says about the old cluster's members and directories.
+  void finish_restore() {
     bitcask::DirectoryIds ids;
     ids.generation = 1;
-    ids.identity = owner_->identity;
-    ids.begun = owner_->members.size() == 1;
-    ids.as_of = made_.last_index;
+    ids.identity = restore_->identity;
+    ids.begun = restore_->members.size() == 1;
+    ids.as_of = stats_.last_index;
     // An earlier format has no configurations, and its programs could not read this field.
     if (source_.meta.format >= node::meta_format_of(raft::kWholeRaftSince)) {
-      ids.restored = made_.last_index;
+      ids.restored = stats_.last_index;
     }
-    for (const NodeId member : owner_->members) {
+    for (const NodeId member : restore_->members) {
       const bool own = member == ids.identity.node;
-      ids.ids.push_back(own ? bitcask::restored_id(entropy(), end_hash_) : 0);
+      ids.ids.push_back(own ? bitcask::restored_id(entropy(), fingerprint_) : 0);
     }
     if (!write_ids(ids)) return;
     if (::unlinkat(to_.fd(), kBackupMark, 0) != 0) {
@@ -326,12 +326,12 @@ class Copier {
   CopySource& source_;
   const Directory& to_;
   FileTable files_;
-  const std::optional<NewOwner>& owner_;
+  const std::optional<RestoreTarget>& restore_;
   std::map<bitcask::FileId, u64> ends_;  // of segments that may still grow
-  CopyMade made_;
+  CopyStats stats_;
   std::optional<bitcask::LogEndRecord> last_batch_;
-  u64 end_hash_ = 0;
-  std::optional<AdminError> problem_;  // the first
+  u64 fingerprint_ = 0;
+  std::optional<AdminError> error_;  // the first
 };
 
 /// The entries of `path`, except LOCK and lost+found.
@@ -354,36 +354,34 @@ std::vector<NodeId> CopySource::members() const {
   return known;
 }
 
-std::expected<CopySource, AdminError> CopySource::open(const std::string& path,
-                                                       const AnyType* type) {
-  constexpr int kTries = 20;  // The node may change its manifest while the files are opened.
-  for (int tried = 1;; ++tried) {
+AdminResult<CopySource> CopySource::open(const std::string& path, const AnyType* type) {
+  constexpr int kAttempts = 20;  // The node may change its manifest while the files are opened.
+  for (int attempt = 1;; ++attempt) {
     auto directory = DataDirectory::open(path, type);
     if (!directory) return std::unexpected{directory.error()};
-    auto source = source_in(*directory);
+    auto source = read_source(*directory);
     if (source) return *std::move(source);
-    if (tried < kTries) continue;
+    if (attempt < kAttempts) continue;
     if (directory->failure()) return std::unexpected{*directory->failure()};
-    return std::unexpected{AdminError{AdminError::corruption,
-                                      path + ": " + source.error() + " is damaged or missing"}};
+    return admin_error(AdminError::corruption,
+                       path + ": " + source.error() + " is damaged or missing");
   }
 }
 
-std::expected<CopyMade, AdminError> copy_directory(CopySource& source, const std::string& to,
-                                                   const std::optional<NewOwner>& owner) {
-  const AdminError taken{AdminError::bad_argument, to + ": it is not empty; name a new directory"};
-  if (to.empty()) {
-    return std::unexpected{AdminError{AdminError::bad_argument, "name a new directory"}};
-  }
-  if (!contents_of(to).empty()) return std::unexpected{taken};
+AdminResult<CopyStats> copy_directory(CopySource& source, const std::string& to,
+                                      const std::optional<RestoreTarget>& restore) {
+  const AdminError not_empty{AdminError::bad_argument,
+                             to + ": it is not empty; name a new directory"};
+  if (to.empty()) return admin_error(AdminError::bad_argument, "name a new directory");
+  if (!contents_of(to).empty()) return std::unexpected{not_empty};
   const auto directory = Directory::open(to, true);
-  if (!directory) return std::unexpected{AdminError{AdminError::io, directory.error().text}};
-  if (!contents_of(to).empty()) return std::unexpected{taken};  // before the lock was ours
-  auto made = Copier{source, *directory, owner}.run();
-  if (made) return made;
+  if (!directory) return admin_error(AdminError::io, directory.error().text);
+  if (!contents_of(to).empty()) return std::unexpected{not_empty};  // again, now under the lock
+  auto stats = Copier{source, *directory, restore}.run();
+  if (stats) return stats;
   std::error_code error;
   for (const auto& file : contents_of(to)) std::filesystem::remove(file, error);
-  return made;
+  return stats;
 }
 
 }  // namespace snowflk::real

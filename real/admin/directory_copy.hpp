@@ -4,7 +4,6 @@
 // to the end of some batch, are what a crash at some moment could have left.
 #pragma once
 
-#include <expected>
 #include <optional>
 #include <string>
 #include <vector>
@@ -14,7 +13,7 @@
 namespace snowflk::real {
 
 /// The member of a new cluster for which a copy is made.
-struct NewOwner {
+struct RestoreTarget {
   bitcask::Identity identity;
   std::vector<NodeId> members;  // ascending
 };
@@ -29,19 +28,19 @@ struct CopySource {
 
   /// As of the last change that the node has applied; ascending.
   [[nodiscard]] std::vector<NodeId> members() const;
-  static std::expected<CopySource, AdminError> open(const std::string& path, const AnyType* type);
+  static AdminResult<CopySource> open(const std::string& path, const AnyType* type);
 };
 
-struct CopyMade {
+struct CopyStats {
   u64 files = 0;
   u64 bytes = 0;
   LogIndex last_index;
-  u64 damaged_values = 0;  // The copy marks them as damaged.
+  u64 corrupt_values = 0;  // The copy marks them as corrupt.
 };
 
 /// Writes, syncs and verifies the copy. `to` must be new or empty, and stays empty after a failure.
-/// Without an owner the copy is a backup, on which no node starts.
-std::expected<CopyMade, AdminError> copy_directory(CopySource& source, const std::string& to,
-                                                   const std::optional<NewOwner>& owner);
+/// Without `restore`, the copy is a backup, on which no node starts.
+AdminResult<CopyStats> copy_directory(CopySource& source, const std::string& to,
+                                      const std::optional<RestoreTarget>& restore);
 
 }  // namespace snowflk::real

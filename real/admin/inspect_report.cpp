@@ -20,16 +20,16 @@ using bitcask::RecoveryStep;
 using bitcask::SegmentScan;
 using Json = nlohmann::ordered_json;
 
-Json piece_as_json(const SegmentScan& scan, const Piece& piece, const JudgedPiece& judged) {
+Json piece_as_json(const SegmentScan& scan, const Piece& piece, const JudgedPiece& classified) {
   Json json;
   json["file"] = file_name({FileKind::segment, scan.header.segment});
   json["offset"] = piece.offset;
   json["bytes"] = piece.bytes;
   json["incarnation"] = scan.header.incarnation.value;
-  json["batch"] = judged.sequence;
-  json["class"] = name_of(judged.classification.verdict);
-  json["rule"] = judged.classification.rule;
-  json["standing"] = name_of(judged.standing);
+  json["batch"] = classified.sequence;
+  json["class"] = name_of(classified.classification.verdict);
+  json["rule"] = classified.classification.rule;
+  json["standing"] = name_of(classified.standing);
   json["head"] = name_of(piece.head);
   json["body"] = name_of(piece.body);
   if (!piece.headed()) return json;
@@ -46,12 +46,13 @@ Json piece_as_json(const SegmentScan& scan, const Piece& piece, const JudgedPiec
   return json;
 }
 
-std::string piece_as_line(const SegmentScan& scan, const Piece& piece, const JudgedPiece& judged) {
+std::string piece_as_line(const SegmentScan& scan, const Piece& piece,
+                          const JudgedPiece& classified) {
   std::string line =
       fmt::format("{}  offset={:<8} batch={}/{} class={:<6} rule={}",
                   file_name({FileKind::segment, scan.header.segment}), piece.offset,
-                  scan.header.incarnation.value, judged.sequence,
-                  name_of(judged.classification.verdict), judged.classification.rule);
+                  scan.header.incarnation.value, classified.sequence,
+                  name_of(classified.classification.verdict), classified.classification.rule);
   if (!piece.headed()) return line;
   const BatchHeader& header = piece.header;
   if (header.count != 0) {
@@ -68,42 +69,29 @@ std::string piece_as_line(const SegmentScan& scan, const Piece& piece, const Jud
 }
 
 std::string_view verdict_of(const Recovery& recovery, const SnapshotReport& snapshot) {
-  if (snapshot.needs_rebuild()) return "refuses";
-  switch (recovery.step()) {
-    case RecoveryStep::done: return snapshot.values_are_intact() ? "starts" : "damaged";
-    case RecoveryStep::refused: return "refuses";
-    case RecoveryStep::idle:
-    case RecoveryStep::meta:
-    case RecoveryStep::manifest:
-    case RecoveryStep::log_end:
-    case RecoveryStep::segments:
-    case RecoveryStep::unlisted:
-    case RecoveryStep::tail:
-    case RecoveryStep::failed: return "fails";
-  }
-  return "fails";
+  if (snapshot.needs_rebuild() || recovery.step() == RecoveryStep::refused) return "refuses";
+  if (recovery.step() != RecoveryStep::done) return "fails";
+  return snapshot.values_are_intact() ? "starts" : "damaged";
 }
 
 std::string reason_of(const Recovery& recovery, const SnapshotReport& snapshot) {
   if (!recovery.reason().empty()) return recovery.reason();
-  if (!snapshot.damaged_hint.empty()) return snapshot.damaged_hint;
-  if (!snapshot.damaged_record.empty() || snapshot.marked_keys.empty()) {
-    return snapshot.damaged_record;
-  }
+  if (!snapshot.hint_error.empty()) return snapshot.hint_error;
+  if (!snapshot.record_error.empty() || snapshot.marked_keys.empty()) return snapshot.record_error;
   return fmt::format("the value of key \"{:.60}\" is marked as damaged",
                      snapshot.marked_keys.front());
 }
 
-const char* counted_in(bitcask::FileId file) {
+const char* count_label(bitcask::FileId file) {
   return file.kind == FileKind::hint || file.kind == FileKind::hint_copy ? "rows" : "live";
 }
 
 Json snapshot_as_json(const bitcask::Manifest& manifest, const SnapshotReport& snapshot) {
-  const auto common = [](const SnapshotReport::Judged& judged) {
-    return Json{{"file", file_name(judged.file)},
-                {"bytes", judged.bytes},
-                {"class", name_of(judged.classification.verdict)},
-                {"rule", judged.classification.rule}};
+  const auto common = [](const SnapshotReport::Item& classified) {
+    return Json{{"file", file_name(classified.file)},
+                {"bytes", classified.bytes},
+                {"class", name_of(classified.classification.verdict)},
+                {"rule", classified.classification.rule}};
   };
   Json json{{"index", manifest.snapshot.value},
             {"keys", snapshot.keys},
@@ -112,7 +100,7 @@ Json snapshot_as_json(const bitcask::Manifest& manifest, const SnapshotReport& s
             {"records", Json::array()},
             {"marked", snapshot.marked_keys}};
   for (const auto& file : snapshot.files) {
-    json["files"].emplace_back(common(file))[counted_in(file.file)] = file.count;
+    json["files"].emplace_back(common(file))[count_label(file.file)] = file.count;
   }
   for (const auto& record : snapshot.records) {
     Json& added = json["records"].emplace_back(common(record));
@@ -130,7 +118,7 @@ std::string snapshot_as_lines(const bitcask::Manifest& manifest, const SnapshotR
   for (const auto& file : snapshot.files) {
     text += fmt::format("\n{:<27}  bytes={:<9} class={:<6} rule={} {}={}", file_name(file.file),
                         file.bytes, name_of(file.classification.verdict), file.classification.rule,
-                        counted_in(file.file), file.count);
+                        count_label(file.file), file.count);
   }
   for (const auto& record : snapshot.records) {
     text +=
@@ -146,7 +134,7 @@ std::string snapshot_as_lines(const bitcask::Manifest& manifest, const SnapshotR
 
 }  // namespace
 
-std::string inspect_as_json(Recovery& recovery, const LogJudgement& judgement,
+std::string inspect_as_json(Recovery& recovery, const LogJudgement& classes,
                             const SnapshotReport& snapshot) {
   const Meta& meta = recovery.meta();
   Json json;
@@ -155,32 +143,32 @@ std::string inspect_as_json(Recovery& recovery, const LogJudgement& judgement,
   json["cluster"] = meta.identity.cluster.value;
   json["node"] = meta.identity.node.value;
   json["generation"] = meta.generation;
-  json["term"] = std::max(meta.term, judgement.term).value;
+  json["term"] = std::max(meta.term, classes.term).value;
   json["entries"] = recovery.log().last_index().value;
-  json["commit"] = judgement.commit;
-  json["witnessed"] = {judgement.witnessed.incarnation.value, judgement.witnessed.sequence};
+  json["commit"] = classes.commit;
+  json["witnessed"] = {classes.witnessed.incarnation.value, classes.witnessed.sequence};
   if (const auto end = recovery.log_end().newest()) {
     json["log_end"] = {end->batch.incarnation.value, end->batch.sequence};
   }
   json["batches"] = Json::array();
-  for (const JudgedPiece& judged : judgement.pieces) {
-    const SegmentScan& scan = recovery.scans()[judged.segment];
-    json["batches"].push_back(piece_as_json(scan, scan.pieces[judged.piece], judged));
+  for (const JudgedPiece& classified : classes.pieces) {
+    const SegmentScan& scan = recovery.scans()[classified.segment];
+    json["batches"].push_back(piece_as_json(scan, scan.pieces[classified.piece], classified));
   }
   json["snapshot"] = snapshot_as_json(recovery.manifest(), snapshot);
   return json.dump();
 }
 
-std::string inspect_as_text(Recovery& recovery, const LogJudgement& judgement,
+std::string inspect_as_text(Recovery& recovery, const LogJudgement& classes,
                             const SnapshotReport& snapshot) {
   const Meta& meta = recovery.meta();
   std::string text =
       fmt::format("node={} cluster={} generation={} term={} vote={} incarnation={}",
                   meta.identity.node.value, meta.identity.cluster.value, meta.generation,
                   meta.term.value, meta.vote.value, meta.incarnation.value);
-  for (const JudgedPiece& judged : judgement.pieces) {
-    const SegmentScan& scan = recovery.scans()[judged.segment];
-    text += "\n" + piece_as_line(scan, scan.pieces[judged.piece], judged);
+  for (const JudgedPiece& classified : classes.pieces) {
+    const SegmentScan& scan = recovery.scans()[classified.segment];
+    text += "\n" + piece_as_line(scan, scan.pieces[classified.piece], classified);
   }
   if (const auto end = recovery.log_end().newest()) {
     text += fmt::format("\nlog_end={}/{}", end->batch.incarnation.value, end->batch.sequence);
@@ -189,7 +177,7 @@ std::string inspect_as_text(Recovery& recovery, const LogJudgement& judgement,
   const std::string reason = reason_of(recovery, snapshot);
   if (!reason.empty()) text += "\n" + reason;
   text += fmt::format("\nverdict={} entries={} commit={}", verdict_of(recovery, snapshot),
-                      recovery.log().last_index().value, judgement.commit);
+                      recovery.log().last_index().value, classes.commit);
   return text;
 }
 

@@ -9,11 +9,11 @@
 
 namespace snowflk::real {
 
-// `recovery` has ended, with or without success. `judgement` is of everything that it had read.
-std::string inspect_as_json(bitcask::Recovery& recovery, const bitcask::LogJudgement& judgement,
+// `recovery` has finished, successfully or not. `classes` covers everything that it has read.
+std::string inspect_as_json(bitcask::Recovery& recovery, const bitcask::LogJudgement& classes,
                             const SnapshotReport& snapshot = {});
-/// Several lines; the last has no end of line.
-std::string inspect_as_text(bitcask::Recovery& recovery, const bitcask::LogJudgement& judgement,
+/// Returns several lines, without a trailing newline.
+std::string inspect_as_text(bitcask::Recovery& recovery, const bitcask::LogJudgement& classes,
                             const SnapshotReport& snapshot = {});
 
 }  // namespace snowflk::real

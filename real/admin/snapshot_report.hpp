@@ -1,8 +1,7 @@
-// Judges the snapshot of a data directory: its hints, and the records that they name.
+// Checks the snapshot of a data directory: its hints, and the records that they name.
 #pragma once
 
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "real/admin/data_directory.hpp"
@@ -10,7 +9,7 @@
 namespace snowflk::real {
 
 struct SnapshotReport {
-  struct Judged {
+  struct Item {
     bitcask::FileId file;
     u64 offset = 0;  // of a record
     u64 bytes = 0;
@@ -19,28 +18,28 @@ struct SnapshotReport {
     bitcask::Classification classification{};
   };
   u64 keys = 0;
-  std::vector<Judged> files;
-  std::vector<Judged> records;
-  std::vector<std::string> damaged_keys;  // of the records that were read and are damaged
-  std::vector<std::string> marked_keys;   // with escapes. Their values were damaged, and are gone
-  /// The first hint, and the first record, that is damaged, in a sentence; empty: none is.
-  std::string damaged_hint;
-  std::string damaged_record;
+  std::vector<Item> files;
+  std::vector<Item> records;
+  std::vector<std::string> corrupt_keys;  // of the records that were read and are corrupt
+  std::vector<std::string> marked_keys;   // with escapes. Their values were corrupt, and are gone
+  /// Error messages for the first corrupt hint and record. Empty if there is none.
+  std::string hint_error;
+  std::string record_error;
 
-  bool is_outvoted = false;  // A majority of the members has another state.
-  [[nodiscard]] bool needs_rebuild() const { return is_outvoted || !damaged_hint.empty(); }
+  bool has_diverged = false;  // A majority of the members has a different state.
+  [[nodiscard]] bool needs_rebuild() const { return has_diverged || !hint_error.empty(); }
   [[nodiscard]] bool values_are_intact() const {
-    return damaged_record.empty() && marked_keys.empty();
+    return record_error.empty() && marked_keys.empty();
   }
 };
 
-enum class RecordsWanted : u8 {
+enum class RecordFilter : u8 {
   none,     // no record is read
-  damaged,  // all are read, and the damaged ones are listed
+  corrupt,  // all are read, and the corrupt ones are listed
   all,
 };
 
-SnapshotReport judge_snapshot(const bitcask::Manifest& manifest, DataDirectory& directory,
-                              RecordsWanted wanted);
+SnapshotReport check_snapshot(const bitcask::Manifest& manifest, DataDirectory& directory,
+                              RecordFilter filter);
 
 }  // namespace snowflk::real

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <chrono>
-#include <thread>
 #include <tuple>
 
 #include "core/wire/frame.hpp"
@@ -33,8 +31,6 @@ bool keep_recent(std::vector<Report>& nodes, Duration age) {
 }
 
 }  // namespace
-
-void sleep_for(Duration span) { std::this_thread::sleep_for(std::chrono::nanoseconds{span.value}); }
 
 const Report& ClusterView::of(NodeId id) const {
   static const Report kNone;
@@ -105,8 +101,7 @@ Result<wire::RespValue> ClusterContact::call(std::span<const std::string> words)
   if (direct_) return direct_(words);
   const auto failed = [&](const Failure& failure) {
     client_.reset();
-    return std::unexpected{
-        Failure{text_of(addresses_[at_]) + ": " + failure.text, failure.lasting}};
+    return fail_at_node(failure.text, failure.lasting);
   };
   if (!client_) {
     auto connected = RespClient::connect(addresses_[at_], kContactTimeout, access_);
@@ -131,15 +126,12 @@ void ClusterContact::turn_to_another() {
 Result<ClusterView> ClusterContact::ask(std::span<const std::string> words) {
   const auto answer = call(words);
   if (!answer) return std::unexpected{answer.error()};
-  const auto failed = [&](const std::string& why, bool lasting) {
-    return std::unexpected{Failure{text_of(addresses_[at_]) + ": " + why, lasting}};
-  };
   if (answer->is_error() && !answer->text.starts_with("ERR unknown command")) {
-    return failed(answer->text.substr(0, 200), false);
+    return fail_at_node(answer->text.substr(0, 200));
   }
   if (answer->items.size() < 3) {
-    return failed("it is not a node of snowflk, or it runs an older version: upgrade it first",
-                  true);
+    return fail_at_node(
+        "it is not a node of snowflk, or it runs an older version: upgrade it first", true);
   }
   ClusterView view{
       .type = answer->items[0].text, .cluster = Report{answer->items[1].text}, .nodes = {}};
@@ -149,7 +141,7 @@ Result<ClusterView> ClusterContact::ask(std::span<const std::string> words) {
   // An address on the loopback of another machine may lead anywhere on this one.
   if (cluster_ == 0) cluster_ = view.cluster.number("cluster");
   if (cluster_ != view.cluster.number("cluster")) {
-    return failed("it belongs to another cluster", false);
+    return fail_at_node("it belongs to another cluster");
   }
   return view;
 }

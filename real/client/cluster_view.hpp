@@ -58,6 +58,11 @@ class ClusterContact {
 
  private:
   Result<ClusterView> ask(std::span<const std::string> words);
+  /// A failure that names the current node.
+  [[nodiscard]] std::unexpected<Failure> fail_at_node(const std::string& why,
+                                                      bool lasting = false) const {
+    return fail(text_of(addresses_[at_]) + ": " + why, lasting);
+  }
   void learn_addresses(const ClusterView& view);
 
   std::vector<Address> addresses_;
@@ -68,6 +73,9 @@ class ClusterContact {
   u64 cluster_ = 0;  // as the first answer has it
 };
 
-void sleep_for(Duration span);
+/// The "name:value" lines of a reply to INFO.
+inline Report info_fields(const wire::RespValue& info) {
+  return Report{with_lf_endings(info.text)};
+}
 
 }  // namespace snowflk::real

@@ -14,14 +14,8 @@
 namespace snowflk::real {
 namespace {
 
-using Learned = std::expected<void, Failure>;
-
 /// A script may start a newcomer right after the node that it asks.
 constexpr Duration kJoinPatience = seconds(3);
-
-Learned cannot_join(std::string why, bool lasting = true) {
-  return std::unexpected{Failure{std::move(why), lasting}};
-}
 
 /// Given values stay. If they are not those of the directory, the node refuses it and says so.
 void take_identity(Config& config, const bitcask::Identity& identity) {
@@ -37,29 +31,29 @@ void take_name(Config& config, PeerName name) {
   config.origins.emplace("node_id", config.tls.cert);
 }
 
-Learned check_own_address(const Config& config) {
+Result<void> check_own_address(const Config& config) {
   const Address own = own_addresses(config).address;
   if (own.can_be_dialled()) return {};
   if (!own.given()) {
-    return cannot_join("listen_peers is missing: where do the other members reach this node?");
+    return lasting_failure("listen_peers is missing: where do the other members reach this node?");
   }
-  return cannot_join(fmt::format(
+  return lasting_failure(fmt::format(
       "the other members cannot connect to {}. Give listen_peers an address at which they reach "
       "this node, or give node_id, and name that address in peers",
       text_of(own)));
 }
 
 /// `own`: 0 if it is not known yet.
-Learned check_cluster(ClusterId own, const ClusterView& view) {
+Result<void> check_cluster(ClusterId own, const ClusterView& view) {
   const u64 cluster = view.cluster.number("cluster");
   if (own.value == 0 || own.value == cluster) return {};
-  return cannot_join(fmt::format("it belongs to cluster {}, but this node belongs to cluster {}",
-                                 cluster, own.value));
+  return lasting_failure(fmt::format(
+      "it belongs to cluster {}, but this node belongs to cluster {}", cluster, own.value));
 }
 
 Result<std::vector<Member>> members_in(const ClusterView& view, const Address& asked) {
   if (view.best_informed().text("members").empty()) {
-    return std::unexpected{Failure{"its cluster has not begun, or it reaches no member that runs"}};
+    return fail("its cluster has not begun, or it reaches no member that runs");
   }
   std::vector<Member> members;
   for (const NodeId id : view.members()) {
@@ -74,11 +68,11 @@ Result<std::vector<Member>> members_in(const ClusterView& view, const Address& a
   return members;
 }
 
-Learned take_cluster(Config& config, const ClusterView& view) {
+Result<void> take_cluster(Config& config, const ClusterView& view) {
   if (auto same = check_cluster(config.options.cluster, view); !same) return same;
   const AnyType* const own_type = config.service().type();
   if (auto why = typed::program_difference(own_type, view.type, typed::Growth::refused)) {
-    return cannot_join(*std::move(why));
+    return lasting_failure(*std::move(why));
   }
   auto members = members_in(view, config.join);
   if (!members) return std::unexpected{members.error()};
@@ -89,26 +83,24 @@ Learned take_cluster(Config& config, const ClusterView& view) {
 }
 
 /// For a new directory. With the number of a member, it replaces a lost one.
-Learned take_number(Config& config, const ClusterView& view, ClusterContact& contact) {
+Result<void> take_number(Config& config, const ClusterView& view, ClusterContact& contact) {
   NodeId& self = config.options.self;
   if (view.of(self).number("connected") != 0) {
-    return cannot_join(
-        fmt::format(
-            "node {} runs already: stop it, or {}", self.value,
-            config.tls.cert.empty() ? "leave node_id out" : "make a certificate with a new number"),
-        false);
+    return fail(fmt::format(
+        "node {} runs already: stop it, or {}", self.value,
+        config.tls.cert.empty() ? "leave node_id out" : "make a certificate with a new number"));
   }
   const Report& known = view.best_informed();
   if (known.lists("members", self)) return {};
   const Address own = own_addresses(config).address;
   for (const Member& member : config.told) {
     if (member.address != own || config.given("node_id")) continue;
-    return cannot_join(fmt::format(
+    return lasting_failure(fmt::format(
         "{0} is the address of member {1}. If this node has lost its disk, give --node-id {1}",
         text_of(own), member.id.value));
   }
   if (known.number("uses") < raft::kWholeRaftSince) {
-    return cannot_join("its cluster takes newcomers only when all members are upgraded", false);
+    return fail("its cluster takes newcomers only when all members are upgraded");
   }
   const NodeId highest = known.id("highest");
   if (!config.given("node_id")) {
@@ -117,8 +109,8 @@ Learned take_number(Config& config, const ClusterView& view, ClusterContact& con
     self = std::max(*offered, NodeId{highest.value + 1});
   }
   if (self > highest) return {};
-  return cannot_join(fmt::format("the number of a newcomer must be higher than {}, but it is {}",
-                                 highest.value, self.value));
+  return lasting_failure(fmt::format(
+      "the number of a newcomer must be higher than {}, but it is {}", highest.value, self.value));
 }
 
 /// The query does not compare the replicated types, because each link to a peer does.
@@ -132,38 +124,36 @@ JoinQuery make_query(Config config, const Access& access) {
       }
     }
     if (!view) return std::unexpected{view.error()};
-    const Learned same = check_cluster(config.options.cluster, *view);
+    const Result<void> same = check_cluster(config.options.cluster, *view);
     auto members = same ? members_in(*view, config.join) : std::unexpected{same.error()};
-    if (!members) {
-      return std::unexpected{Failure{text_of(config.join) + ": " + members.error().text}};
-    }
+    if (!members) return fail(text_of(config.join) + ": " + members.error().text);
     return JoinAnswer{.members = *std::move(members),
                       .directory = view->of(config.options.self).number("directory")};
   };
 }
 
-Learned ask_cluster(Config& config, const Access& access, bool is_new) {
+Result<void> ask_cluster(Config& config, const Access& access, bool is_new) {
   ClusterContact contact{config.join, access};
   const auto view = contact.look();
   if (!view && view.error().text.contains(": NOAUTH ")) {
-    return cannot_join(text_of(config.join) +
-                       ": it needs a login: set join_user and join_password_file");
+    return lasting_failure(text_of(config.join) +
+                           ": it needs a login: set join_user and join_password_file");
   }
   if (!view) return std::unexpected{view.error()};
-  Learned learned = take_cluster(config, *view);
+  Result<void> learned = take_cluster(config, *view);
   if (learned && is_new) learned = take_number(config, *view, contact);
   if (!learned) learned.error().text.insert(0, text_of(config.join) + ": ");
   return learned;
 }
 
 /// For a node that cannot start without an answer.
-Learned ask_with_retries(Config& config, const Access& access, bool is_new) {
+Result<void> ask_with_retries(Config& config, const Access& access, bool is_new) {
   const Instant end = monotonic_now() + kJoinPatience;
   for (Duration backoff = milliseconds(25);; backoff = std::min(backoff * 2, milliseconds(400))) {
-    Learned learned = ask_cluster(config, access, is_new);
+    Result<void> learned = ask_cluster(config, access, is_new);
     if (learned) return learned;
     if (learned.error().lasting || monotonic_now() >= end) {
-      return cannot_join("cannot join " + learned.error().text, learned.error().lasting);
+      return fail("cannot join " + learned.error().text, learned.error().lasting);
     }
     sleep_for(backoff);
   }
@@ -195,10 +185,11 @@ Result<Access> prepare_to_join(Config& config) {
   return access;
 }
 
-std::expected<void, Failure> learn_of_cluster(Config& config, std::string& warning) {
+Result<void> learn_of_cluster(Config& config, std::string& warning) {
   const bool joins = config.join.given();
   if (config.data_dir.empty()) {
-    return joins ? cannot_join("data_dir is missing: which directory is for the log?") : Learned{};
+    if (!joins) return {};
+    return lasting_failure("data_dir is missing: which directory is for the log?");
   }
   const auto ids = ids_in(config.data_dir);
   if (ids && (joins || !ids->founders.empty())) {
@@ -217,7 +208,7 @@ std::expected<void, Failure> learn_of_cluster(Config& config, std::string& warni
   if (!ids) config.options.bootstrap = true;
   if (config.founders.empty()) {
     if (auto learned = ask_with_retries(config, *access, !ids); !learned) return learned;
-  } else if (const Learned learned = ask_cluster(config, *access, false); !learned) {
+  } else if (const Result<void> learned = ask_cluster(config, *access, false); !learned) {
     warning = learned.error().text + ". The node starts with what it knows";
   }
   config.join_query = make_query(config, *access);

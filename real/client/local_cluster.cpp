@@ -12,23 +12,17 @@
 #include <cstddef>
 #include <filesystem>
 #include <fstream>
+#include <iomanip>
+#include <map>
 
 #include "core/base/hash.hpp"
 #include "real/access/authority.hpp"
+#include "real/client/cluster_view.hpp"
 #include "real/net/socket.hpp"
 #include "real/os/clock.hpp"
 
 namespace snowflk::real {
 namespace {
-
-std::string yaml_quoted(const std::string& text) {
-  std::string quoted = "\"";
-  for (const char letter : text) {
-    if (letter == '"' || letter == '\\') quoted += '\\';
-    quoted += letter;
-  }
-  return quoted + "\"";
-}
 
 constexpr std::string_view kClusterId = "cluster_id: ";
 constexpr std::string_view kJoin = "join: ";
@@ -78,7 +72,7 @@ Result<Fd> claim_port(u16 port) {
   name.copy(address.sun_path + 1, name.size());
   const auto size = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + 1 + name.size());
   if (!fd.open() || ::bind(fd.get(), reinterpret_cast<const sockaddr*>(&address), size) != 0) {
-    return std::unexpected{system_failure("reserve port " + std::to_string(port))};
+    return fail_errno("reserve port " + std::to_string(port));
   }
   return fd;
 }
@@ -86,41 +80,24 @@ Result<Fd> claim_port(u16 port) {
 /// Locks the directory itself, so that no lock file stays behind.
 Result<Fd> take_directory(const std::string& path) {
   Fd directory{::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
-  if (!directory.open()) return std::unexpected{system_failure("open the directory " + path)};
+  if (!directory.open()) return fail_errno("open the directory " + path);
   if (::flock(directory.get(), LOCK_EX | LOCK_NB) == 0) return directory;
-  if (errno != EWOULDBLOCK) return std::unexpected{system_failure("lock the directory " + path)};
-  return std::unexpected{Failure{"the directory " + path + " is in use by another demo"}};
-}
-
-/// The number after "NAME:" in the text of INFO; 0 if there is none.
-u64 field_of(std::string_view info, std::string_view name) {
-  const std::string wanted = "\n" + std::string{name} + ":";
-  const auto at = info.find(wanted);
-  u64 value = 0;
-  if (at == std::string_view::npos) return value;
-  const auto digits = info.substr(at + wanted.size());
-  std::from_chars(digits.data(), digits.data() + digits.size(), value);
-  return value;
+  if (errno != EWOULDBLOCK) return fail_errno("lock the directory " + path);
+  return fail("the directory " + path + " is in use by another demo");
 }
 
 }  // namespace
 
 Result<std::vector<u16>> free_ports(u16 first, std::size_t count) {
   std::vector<u16> ports;
-  std::vector<Fd> held;
   constexpr unsigned kTriesMax = 2000;
   for (unsigned port = first; ports.size() < count && port < first + kTriesMax && port < 65536;
        ++port) {
     const auto endpoints = Endpoint::find({.host = "127.0.0.1", .port = static_cast<u16>(port)});
     if (!endpoints) return std::unexpected{endpoints.error()};
-    auto fd = endpoints->front().listen();
-    if (!fd) continue;  // The port is in use.
-    held.push_back(std::move(*fd));
-    ports.push_back(static_cast<u16>(port));
+    if (endpoints->front().listen()) ports.push_back(static_cast<u16>(port));
   }
-  if (ports.size() < count) {
-    return std::unexpected{Failure{"too few free ports from " + std::to_string(first) + " on"}};
-  }
+  if (ports.size() < count) return fail("too few free ports from " + std::to_string(first) + " on");
   return ports;
 }
 
@@ -133,7 +110,7 @@ Result<HeldPort> hold_port(u16 first) {
     if (claim) return HeldPort{.port = unused->front(), .claim = std::move(*claim)};
     if (claim.error().error != EADDRINUSE) return std::unexpected{claim.error()};
   }
-  return std::unexpected{Failure{"no port from " + std::to_string(first) + " on is free"}};
+  return fail("no port from " + std::to_string(first) + " on is free");
 }
 
 Result<LocalCluster> LocalCluster::make(const LocalOptions& options) {
@@ -160,7 +137,7 @@ Result<LocalCluster> LocalCluster::make(const LocalOptions& options) {
   return cluster;
 }
 
-std::expected<void, Failure> LocalCluster::take_port(u16& port) {
+Result<void> LocalCluster::take_port(u16& port) {
   auto held = hold_port(ports_.empty() ? options_.first_port : ports_.back().port);
   if (!held) return std::unexpected{held.error()};
   port = held->port;
@@ -168,12 +145,12 @@ std::expected<void, Failure> LocalCluster::take_port(u16& port) {
   return {};
 }
 
-std::expected<void, Failure> LocalCluster::take_ports() {
+Result<void> LocalCluster::take_ports() {
   for (LocalNode& node : nodes_) {
     if (auto taken = take_port(node.port); !taken) return taken;
     const u32 wanted = options_.first_port + node.id.value - 1;
     if (options_.exact_ports && node.port != wanted) {
-      return std::unexpected{Failure{"port " + std::to_string(wanted) + " is in use"}};
+      return fail("port " + std::to_string(wanted) + " is in use");
     }
   }
   for (LocalNode& node : nodes_) {
@@ -194,7 +171,7 @@ Result<TlsFiles> LocalCluster::certify(LocalNode& node) const {
   return files;
 }
 
-std::expected<void, Failure> LocalCluster::write_config(LocalNode& node, u16 join_at) const {
+Result<void> LocalCluster::write_config(LocalNode& node, u16 join_at) const {
   const auto tls = options_.tls ? certify(node) : TlsFiles{};
   if (!tls) return std::unexpected{tls.error()};
   std::ofstream file{node.config, std::ios::trunc};
@@ -205,15 +182,15 @@ std::expected<void, Failure> LocalCluster::write_config(LocalNode& node, u16 joi
          << ", clients: 127.0.0.1:" << peer.port << " }\n";
   }
   if (node.joins) file << kJoin << "127.0.0.1:" << join_at << "\n";
-  file << "data_dir: " << yaml_quoted(node.data) << "\n";
-  if (options_.journals) file << "journal: " << yaml_quoted(node.journal) << "\n";
+  file << "data_dir: " << std::quoted(node.data) << "\n";
+  if (options_.journals) file << "journal: " << std::quoted(node.journal) << "\n";
   if (options_.tls) {
-    file << "tls_cert: " << yaml_quoted(tls->cert) << "\ntls_key: " << yaml_quoted(tls->key)
-         << "\ntls_ca: " << yaml_quoted(tls->ca) << "\n";
+    file << "tls_cert: " << std::quoted(tls->cert) << "\ntls_key: " << std::quoted(tls->key)
+         << "\ntls_ca: " << std::quoted(tls->ca) << "\n";
   }
   for (const auto& line : options_.extra_lines) file << line << "\n";
   file.close();
-  if (!file) return std::unexpected{system_failure("write " + node.config)};
+  if (!file) return fail_errno("write " + node.config);
   return {};
 }
 
@@ -227,7 +204,7 @@ Result<LocalNode*> LocalCluster::add() {
   return &nodes_.emplace_back(std::move(node));
 }
 
-std::expected<void, Failure> LocalCluster::join(LocalNode& node, u16 at) {
+Result<void> LocalCluster::join(LocalNode& node, u16 at) {
   if (auto written = write_config(node, at); !written) return written;
   return start(node);
 }
@@ -238,7 +215,7 @@ void LocalCluster::retire(LocalNode& node) {
   std::ofstream{node.data + kRemovedMark} << "node " << node.id.value << " was removed\n";
 }
 
-std::expected<void, Failure> LocalCluster::start(LocalNode& node) {
+Result<void> LocalCluster::start(LocalNode& node) {
   std::vector<std::string> words{options_.program, "serve", "--config", node.config};
   if (!node.joins && !std::filesystem::exists(node.data)) words.emplace_back("--bootstrap");
   words.insert(words.end(), options_.extra_words.begin(), options_.extra_words.end());
@@ -248,7 +225,7 @@ std::expected<void, Failure> LocalCluster::start(LocalNode& node) {
   return {};
 }
 
-std::expected<void, Failure> LocalCluster::start_all() {
+Result<void> LocalCluster::start_all() {
   for (auto& node : nodes_) {
     if (node.removed) continue;
     if (auto started = start(node); !started) return started;
@@ -286,27 +263,19 @@ void LocalCluster::remove_files() {
 }
 
 LocalNode* LocalCluster::find(u64 id) {
-  for (auto& node : nodes_) {
-    if (node.id.value == id) return &node;
-  }
-  return nullptr;
+  return id >= 1 && id <= nodes_.size() ? &nodes_[id - 1] : nullptr;
 }
 
 std::size_t LocalCluster::majority() const {
   return static_cast<std::size_t>(std::ranges::count(nodes_, false, &LocalNode::removed)) / 2 + 1;
 }
 
-std::optional<LocalStatus> LocalCluster::status(LocalNode& node, Duration timeout) {
-  if (!node.running()) return std::nullopt;
+Report LocalCluster::status(LocalNode& node, Duration timeout) {
+  if (!node.running()) return {};
   auto client = RespClient::connect({.host = "127.0.0.1", .port = node.port}, timeout, node.access);
-  if (!client) return std::nullopt;
+  if (!client) return {};
   const auto info = client->call({"INFO", "replication", "raft"}, timeout);
-  if (!info || info->is_error()) return std::nullopt;
-  const std::string_view text = info->text;
-  return LocalStatus{.leader = text.find("\nrole:master") != std::string_view::npos,
-                     .term = field_of(text, "raft_current_term"),
-                     .leader_id = field_of(text, "raft_leader_id"),
-                     .applied = field_of(text, "raft_last_applied_index")};
+  return info && !info->is_error() ? info_fields(*info) : Report{};
 }
 
 LocalNode* LocalCluster::wait_for_leader(Duration timeout, const std::function<bool()>& give_up) {
@@ -315,21 +284,17 @@ LocalNode* LocalCluster::wait_for_leader(Duration timeout, const std::function<b
   while (monotonic_now() < end && !(give_up && give_up())) {
     LocalNode* leader = nullptr;
     u64 term = 0;
-    std::vector<LocalStatus> all;
+    std::map<std::pair<NodeId, u64>, std::size_t> supporters;  // by leader and term
     for (auto& node : nodes_) {
-      const auto said = status(node, kAnswers);
-      if (!said) continue;
-      all.push_back(*said);
-      if (said->leader && said->term >= term) {
+      const Report info = status(node, kAnswers);
+      const u64 node_term = info.number("raft_current_term");
+      supporters[{info.id("raft_leader_id"), node_term}] += 1;
+      if (info.text("role") == "master" && node_term >= term) {
         leader = &node;
-        term = said->term;
+        term = node_term;
       }
     }
-    std::size_t follow = 0;
-    for (const auto& said : all) {
-      if (leader != nullptr && said.leader_id == leader->id.value && said.term == term) ++follow;
-    }
-    if (leader != nullptr && follow >= majority()) return leader;
+    if (leader != nullptr && supporters[{leader->id, term}] >= majority()) return leader;
     ::usleep(20'000);
   }
   return nullptr;

@@ -11,6 +11,7 @@
 
 #include "real/client/resp_client.hpp"
 #include "real/os/process.hpp"
+#include "real/peers/report.hpp"
 
 namespace snowflk::real {
 
@@ -24,14 +25,6 @@ struct LocalOptions {
   bool exact_ports = false;              // the first nodes' ports for clients follow first_port
   std::vector<std::string> extra_words = {};  // for every node's command line
   bool tls = false;  // The cluster makes certificates, and takes nothing but TLS.
-};
-
-/// The status that a node reports.
-struct LocalStatus {
-  bool leader = false;
-  u64 term = 0;
-  u64 leader_id = 0;  // 0: it knows none
-  u64 applied = 0;
 };
 
 /// A port that was free, and that no other local cluster takes while this object lives. So a node
@@ -67,12 +60,12 @@ class LocalCluster {
   static Result<LocalCluster> make(const LocalOptions& options);
 
   /// Starts a node that is not running. Bootstraps it if it has no data directory yet.
-  std::expected<void, Failure> start(LocalNode& node);
-  std::expected<void, Failure> start_all();
+  Result<void> start(LocalNode& node);
+  Result<void> start_all();
   /// A further node, which does not run yet. Earlier references to nodes become invalid.
   Result<LocalNode*> add();
   /// Starts a node from add() as a newcomer, which asks the member with the client port `at`.
-  std::expected<void, Failure> join(LocalNode& node, u16 at);
+  Result<void> join(LocalNode& node, u16 at);
   /// Kills a node that is no member any more. It never starts again.
   void retire(LocalNode& node);
   /// Asks all nodes to stop, and kills those that still run after `milliseconds`.
@@ -80,8 +73,8 @@ class LocalCluster {
   /// Removes the configurations, the logs and the data.
   void remove_files();
 
-  /// The status of `node` from INFO; nothing if it does not answer in time.
-  static std::optional<LocalStatus> status(LocalNode& node, Duration timeout);
+  /// The replication and Raft fields of INFO. Empty if `node` does not answer in time.
+  static Report status(LocalNode& node, Duration timeout);
   /// Waits until a node leads and a majority follows it. Null after `timeout`, or once `give_up`
   /// returns true.
   LocalNode* wait_for_leader(Duration timeout, const std::function<bool()>& give_up = {});
@@ -94,9 +87,9 @@ class LocalCluster {
  private:
   LocalCluster(LocalOptions options, Fd lock)
       : options_(std::move(options)), lock_(std::move(lock)) {}
-  std::expected<void, Failure> take_port(u16& port);
-  std::expected<void, Failure> take_ports();
-  [[nodiscard]] std::expected<void, Failure> write_config(LocalNode& node, u16 join_at) const;
+  Result<void> take_port(u16& port);
+  Result<void> take_ports();
+  [[nodiscard]] Result<void> write_config(LocalNode& node, u16 join_at) const;
   [[nodiscard]] Result<TlsFiles> certify(LocalNode& node) const;
   [[nodiscard]] std::string certificates() const { return options_.directory + "/demo-certs"; }
 

@@ -10,6 +10,7 @@
 #include "core/base/quantity.hpp"
 #include "core/node/membership/versions.hpp"
 #include "real/os/clock.hpp"
+#include "real/os/text.hpp"
 #include "real/peers/protection.hpp"
 
 namespace snowflk::real {
@@ -97,11 +98,10 @@ class StepPatience {
 // ---- Changes of the members --------------------------------------------------------------------
 
 /// Those of `ids` that the list `name` of `leader` has, or lacks.
-std::vector<NodeId> those_listed(const std::vector<NodeId>& ids, const Report& leader,
+std::vector<NodeId> those_listed(std::vector<NodeId> ids, const Report& leader,
                                  std::string_view name, bool listed) {
-  std::vector<NodeId> found = ids;
-  std::erase_if(found, [&](NodeId id) { return leader.lists(name, id) != listed; });
-  return found;
+  std::erase_if(ids, [&](NodeId id) { return leader.lists(name, id) != listed; });
+  return ids;
 }
 
 /// Nothing: all of `added` can be added.
@@ -180,9 +180,7 @@ NextStep add_learners(const std::vector<NodeId>& added, const std::vector<NodeId
 std::string members_text(const Report& leader) {
   std::string text = "voters: " + std::string{leader.text("voters")};
   const auto learners = those_listed(leader.ids("members"), leader, "voters", false);
-  for (const NodeId id : learners) {
-    text += (id == learners.front() ? "; learners: " : ",") + std::to_string(id.value);
-  }
+  if (!learners.empty()) text += "; learners: " + join_ids(learners);
   return fmt::format("{}; leader: {}", text, leader.number("id"));
 }
 

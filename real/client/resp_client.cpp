@@ -1,20 +1,12 @@
 #include "real/client/resp_client.hpp"
 
 #include <poll.h>
-#include <sys/socket.h>
 
 #include <array>
 
 #include "real/os/clock.hpp"
 
 namespace snowflk::real {
-namespace {
-
-std::unexpected<Failure> fail(std::string text) {
-  return std::unexpected{Failure{std::move(text)}};
-}
-
-}  // namespace
 
 Result<RespClient> RespClient::connect(const Address& address, Duration timeout,
                                        const Access& access) {
@@ -43,10 +35,8 @@ Result<RespClient> RespClient::dial(const Endpoint& endpoint, Duration timeout,
   const Instant end = monotonic_now() + timeout;
   const auto writable = wait_for(client.fd_.get(), POLLOUT, end);
   if (!writable) return std::unexpected{writable.error()};
-  int error = 0;
-  socklen_t size = sizeof error;
-  ::getsockopt(client.fd_.get(), SOL_SOCKET, SO_ERROR, &error, &size);
-  if (error != 0) return std::unexpected{system_failure("connect", error)};
+  const int error = connect_error(client.fd_.get());
+  if (error != 0) return fail_errno("connect", error);
   Result<void> admitted;
   if (access.tls) admitted = client.shake_hands(*access.tls, endpoint.host(), end);
   if (admitted && !access.password.empty()) admitted = client.log_in(access, end - monotonic_now());
@@ -84,9 +74,8 @@ Result<wire::RespValue> RespClient::call(std::span<const std::string_view> words
   if (tls_ && !tls_->encrypt(std::exchange(request, {}), request)) return fail(tls_->failure());
   if (auto sent = send_all(fd_.get(), request, end); !sent) return std::unexpected{sent.error()};
   for (;;) {
-    const auto status = parser_.parse(unread_);
-    unread_.erase(unread_.begin(),
-                  unread_.begin() + static_cast<std::ptrdiff_t>(parser_.consumed()));
+    const auto status = parser_.parse(input_.unread());
+    input_.consume(parser_.consumed());
     if (status == wire::ReplyParser::Status::reply) return parser_.take();
     if (status == wire::ReplyParser::Status::fault) return fail(std::string{parser_.fault()});
     if (auto came = receive(end); !came) return std::unexpected{came.error()};
@@ -100,14 +89,14 @@ Result<void> RespClient::receive(Instant end) {
   if (!got) return std::unexpected{got.error()};
   if (got->empty()) return fail("the server closed the connection");
   if (tls_) return decrypt(*got, end);
-  unread_.insert(unread_.end(), got->begin(), got->end());
+  input_.append(*got);
   return {};
 }
 
 /// If the server has closed the session, the next receive() finds that.
 Result<void> RespClient::decrypt(Bytes received, Instant end) {
   std::vector<std::byte> records;
-  tls_->decrypt(received, unread_, records);
+  tls_->decrypt(received, input_.back(), records);
   Result<void> sent = send_all(fd_.get(), records, end);
   if (!tls_->failure().empty()) return lasting_failure(tls_->failure());
   return sent;

@@ -5,12 +5,12 @@
 #include <memory>
 #include <span>
 #include <string_view>
-#include <vector>
 
 #include "core/wire/resp_reply.hpp"
 #include "real/client/access.hpp"
 #include "real/config/config.hpp"
 #include "real/net/socket.hpp"
+#include "real/net/stream.hpp"
 #include "real/os/fd.hpp"
 
 namespace snowflk::real {
@@ -44,7 +44,7 @@ class RespClient {
   Fd fd_;
   std::unique_ptr<TlsSession> tls_;  // may be null
   wire::ReplyParser parser_;
-  std::vector<std::byte> unread_;
+  ByteQueue input_;
 };
 
 }  // namespace snowflk::real

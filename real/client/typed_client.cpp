@@ -1,15 +1,15 @@
 // The client of a user's type (snowflk/client.hpp).
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <optional>
-#include <thread>
+#include <tuple>
 
 #include "core/machine/error_codes.hpp"
 #include "core/typed/description.hpp"
 #include "real/client/answers.hpp"
 #include "real/client/resp_client.hpp"
 #include "real/os/clock.hpp"
+#include "real/os/text.hpp"
 #include "snowflk/client.hpp"
 
 namespace snowflk {
@@ -38,17 +38,12 @@ constexpr auto kErrorsOfOlderServers = std::to_array<std::string_view>({
 
 real::Address address_of(const std::string& text) {
   const std::size_t colon = text.rfind(':');
-  real::Address address;
-  if (colon != text.npos && colon > 0) {
-    address.host = text.substr(0, colon);
-    if (address.host.starts_with('[') && address.host.ends_with(']')) {
-      address.host = address.host.substr(1, address.host.size() - 2);
-    }
-    const char* const end = text.data() + text.size();
-    const auto read = std::from_chars(text.data() + colon + 1, end, address.port);
-    if (read.ec == std::errc{} && read.ptr == end && address.port != 0) return address;
+  const u16 port = real::parse_int<u16>(text.substr(colon + 1)).value_or(0);
+  if (colon == text.npos || colon == 0 || port == 0) {
+    throw std::invalid_argument{"'" + text + "' is no address: HOST:PORT is expected"};
   }
-  throw std::invalid_argument{"'" + text + "' is no address: HOST:PORT is expected"};
+  const bool has_brackets = text.front() == '[' && text[colon - 1] == ']';
+  return {.host = has_brackets ? text.substr(1, colon - 2) : text.substr(0, colon), .port = port};
 }
 
 real::Access access_with(const Credentials& given) {
@@ -130,7 +125,7 @@ using NodeAnswer = real::Result<wire::RespValue>;
 
 /// The answer to a question about the node itself. An error counts as no answer.
 NodeAnswer without_error(NodeAnswer answer) {
-  if (answer && answer->is_error()) return std::unexpected{real::Failure{answer->text}};
+  if (answer && answer->is_error()) return real::fail(answer->text);
   return answer;
 }
 
@@ -230,7 +225,7 @@ struct AnyClient::State {
     const std::string why = reply ? reply->text : reply.error().text;
     const ErrorKind kind = reply ? kind_of(why, time) : ErrorKind::unknown;
     if (kind == ErrorKind::command) throw CommandError{why};
-    if (kind == ErrorKind::refused) return std::unexpected{real::Failure{why}};
+    if (kind == ErrorKind::refused) return real::fail(why);
     leave();
     throw OutcomeUnknown{std::string{request.front()} + ": " + why};
   }
@@ -250,14 +245,14 @@ struct AnyClient::State {
     const ErrorKind kind = reply ? machine::kind_told_by(why) : ErrorKind::unknown;
     if (kind == ErrorKind::unknown) doubt = why;
     // The user may have lost the right since an attempt that was carried out.
-    if (!doubt.empty() && real::is_denial(why)) return std::unexpected{real::Failure{why}};
+    if (!doubt.empty() && real::is_denial(why)) return real::fail(why);
     if (reply && ends_session(why)) {
       session = {};
       if (!doubt.empty()) throw OutcomeUnknown{std::string{request.front()} + ": " + why};
     } else if (kind == ErrorKind::command && !knows_no_calls(why)) {
       throw CommandError{why};
     }
-    return std::unexpected{real::Failure{why}};
+    return real::fail(why);
   }
 
   NodeAnswer write(Request request, const CallTime& time, std::string& doubt) {
@@ -265,7 +260,7 @@ struct AnyClient::State {
       if (auto ready = prepare_write(time); !ready) return ready;
     } catch (const CommandError& other_type) {
       if (doubt.empty()) throw;
-      return std::unexpected{real::Failure{other_type.what()}};
+      return real::fail(other_type.what());
     }
     return session.is_open() ? write_in_session(request, time, doubt)
                              : write_without_session(request, time);
@@ -284,7 +279,7 @@ struct AnyClient::State {
       if (ends_session(reply.error().text)) continue;
       time.end_turn(begun);
       leave();
-      std::this_thread::sleep_for(std::chrono::nanoseconds{kPause.value});
+      real::sleep_for(kPause);
     }
     if (!doubt.empty()) throw OutcomeUnknown{shape.name + ": " + doubt};
     if (knows_no_calls(why)) session = {};
@@ -294,8 +289,7 @@ struct AnyClient::State {
   /// If this fails, the session expires later.
   void close_session() {
     if (!connection || !session.is_open()) return;
-    [[maybe_unused]] const NodeAnswer closed =
-        connection->call({"SNOWFLK.SESSION", "CLOSE", session.id}, kPause);
+    std::ignore = connection->call({"SNOWFLK.SESSION", "CLOSE", session.id}, kPause);
   }
 
   void leave() {

@@ -125,11 +125,10 @@ std::string variable_of(const Key& key) {
   return variable;
 }
 
-std::expected<void, Failure> set_from(Config& config, const Key& key, std::string_view text,
-                                      const std::string& origin) {
+Result<void> set_from(Config& config, const Key& key, std::string_view text,
+                      const std::string& origin) {
   if (auto done = set(config, key, text); !done) {
-    return std::unexpected{
-        Failure{origin + ": " + std::string{key.name} + ": " + done.error().text}};
+    return fail(origin + ": " + std::string{key.name} + ": " + done.error().text);
   }
   config.origins.insert_or_assign(std::string{key.name}, origin);
   return {};

@@ -153,13 +153,13 @@ std::span<const Key> keys();
 
 /// Sets `key` from `text`: 150ms, 64MiB, 127.0.0.1:7001, 1=10.0.0.1:7001,2=10.0.0.2:7001. A peer's
 /// address for clients may follow behind an @: 1=10.0.0.1:7001@10.0.0.1:6379.
-std::expected<void, Failure> set(Config& config, const Key& key, std::string_view text);
+Result<void> set(Config& config, const Key& key, std::string_view text);
 /// The same, for a text that was read at `origin`. A failure names that place.
-std::expected<void, Failure> set_from(Config& config, const Key& key, std::string_view text,
-                                      const std::string& origin);
+Result<void> set_from(Config& config, const Key& key, std::string_view text,
+                      const std::string& origin);
 /// The same for the key of this name. An unknown one is answered with the nearest.
-std::expected<void, Failure> set_named(Config& config, std::string_view name, std::string_view text,
-                                       const std::string& origin);
+Result<void> set_named(Config& config, std::string_view name, std::string_view text,
+                       const std::string& origin);
 /// The present value as a text that set() accepts.
 std::string show(const Config& config, const Key& key);
 
@@ -168,10 +168,9 @@ std::string flag_of(const Key& key);
 std::string variable_of(const Key& key);
 
 /// Sets the keys that the YAML `text` gives. The failure says "NAME:LINE:COLUMN: what is wrong".
-std::expected<void, Failure> read_yaml(Config& config, const std::string& text,
-                                       std::string_view name);
+Result<void> read_yaml(Config& config, const std::string& text, std::string_view name);
 /// The same for the file at `path`.
-std::expected<void, Failure> read_config_file(Config& config, const std::string& path);
+Result<void> read_config_file(Config& config, const std::string& path);
 /// A whole file that a configuration names, with LF line endings and no byte order mark.
 Result<std::string> read_text_file(const std::string& path);
 /// Converts CR and CRLF to LF.
@@ -186,10 +185,10 @@ Member own_addresses(const Config& config);
 bool is_own_name(const Config& config, const std::string& host);
 
 /// The part of settle() that is about TLS. A newcomer needs it before it knows its cluster.
-std::expected<void, Failure> settle_tls(Config& config);
+Result<void> settle_tls(Config& config);
 /// Derives the values that follow from others (the voters, the addresses to listen at, some times
 /// and sizes), and checks all values. A failure names the key, the place where it was read, and
 /// what was expected. If it succeeds, the configuration can start a node.
-std::expected<void, Failure> settle(Config& config);
+Result<void> settle(Config& config);
 
 }  // namespace snowflk::real

@@ -1,17 +1,21 @@
 // Derives the missing values of a configuration, and checks all values by a table of rules.
 //
-// A rule says which values it expects. judge() adds the place where the wrong one was read.
+// A rule says which values it expects. check_rules() adds the origin of the wrong value.
 #include <algorithm>
 #include <array>
 #include <map>
 #include <string>
 #include <vector>
 
+#include <fmt/format.h>
+
 #include "core/base/nearest.hpp"
+#include "core/base/quantity.hpp"
 #include "core/bitcask/io/layout.hpp"
 #include "core/raft/quorum.hpp"
 #include "core/wire/limits.hpp"
 #include "real/config/config.hpp"
+#include "real/os/text.hpp"
 
 namespace snowflk::real {
 namespace {
@@ -26,21 +30,15 @@ constexpr u64 kPeerBufferBytesMin = 2ULL * wire::kFrameBytesMax;
 
 using Wrong = std::optional<std::string>;
 
-const Key& key_of(std::string_view name) { return *std::ranges::find(keys(), name, &Key::name); }
 std::string shown(const Config& config, std::string_view name) {
-  return show(config, key_of(name));
+  return show(config, *std::ranges::find(keys(), name, &Key::name));
 }
 
-Wrong expected_unless(bool holds, std::string what) {
+Wrong expect(bool holds, const std::string& what) {
   if (holds) return std::nullopt;
-  return "expected " + std::move(what);
+  return "expected " + what;
 }
-Wrong longer_than_nothing(Duration span) {
-  return expected_unless(span > Duration{0}, "a time longer than 0s");
-}
-Wrong at_least(u64 bytes, u64 least, std::string_view text) {
-  return expected_unless(bytes >= least, "a size of at least " + std::string{text});
-}
+Wrong expect_positive(Duration span) { return expect(span > Duration{0}, "a time longer than 0s"); }
 
 /// The host as it is written. `localhost` is both addresses of the loopback.
 std::vector<std::string> hosts_of(const Address& address) {
@@ -53,9 +51,7 @@ Wrong wrong_peers(const Config& config) {
     return "expected 1 to 9 members";
   }
   const auto twice = std::ranges::adjacent_find(config.peers, {}, &Member::id);
-  if (twice != config.peers.end()) {
-    return "member " + std::to_string(twice->id.value) + " is named twice";
-  }
+  if (twice != config.peers.end()) return fmt::format("member {} is named twice", twice->id.value);
   std::map<std::string, u64> taken;
   for (const Member& member : config.peers) {
     const u64 id = member.id.value;
@@ -65,8 +61,8 @@ Wrong wrong_peers(const Config& config) {
       for (const std::string& host : hosts_of(address)) {
         const u64 other = taken.emplace(host + port, id).first->second;
         if (other != id) {
-          return "members " + std::to_string(other) + " and " + std::to_string(id) +
-                 " have the same address, " + address.host + port;
+          return fmt::format("members {} and {} have the same address, {}", other, id,
+                             address.host + port);
         }
       }
     }
@@ -100,128 +96,88 @@ Wrong wrong_log_level(const Config& config) {
 Wrong wrong_batch_size(const Config& config) {
   const u64 most = std::min<u64>(bitcask::kBatchBytesMax, config.options.segment_bytes / 4);
   const u64 bytes = config.options.batch_bytes_max;
-  return expected_unless(bytes >= 1 && bytes <= most,
-                         "a size from 1B to 4MiB, and to a quarter of segment_size (" +
-                             shown(config, "segment_size") + ")");
+  return expect(bytes >= 1 && bytes <= most,
+                "a size from 1B to 4MiB, and to a quarter of segment_size (" +
+                    shown(config, "segment_size") + ")");
 }
 
 struct Rule {
-  std::string_view key;
-  Wrong (*judge)(const Config&);
-  std::string_view beside = {};  // another key that the rule compares with
-};
-constexpr std::array kRules{
-    Rule{"cluster_id",
-         [](const Config& c) {
-           return expected_unless(c.options.cluster.value != 0, "a number from 1 on");
-         }},
-    Rule{"peers", wrong_peers},
-    Rule{"node_id", wrong_node_id},
-    Rule{"log_level", wrong_log_level},
-    Rule{"sentinel_name",
-         [](const Config& c) {
-           const auto is_plain = [](char it) { return it > ' ' && it <= '~'; };
-           return expected_unless(
-               !c.sentinel_name.empty() && std::ranges::all_of(c.sentinel_name, is_plain),
-               "one word");
-         }},
-    Rule{"log_format",
-         [](const Config& c) {
-           return expected_unless(c.log_format == "text" || c.log_format == "json", "text or json");
-         }},
-    Rule{"login_timeout",
-         [](const Config& c) { return longer_than_nothing(c.limits.login_timeout); }},
-    Rule{"journal_size",
-         [](const Config& c) {
-           return expected_unless(c.journal_bytes >= 1ULL << 20 && c.journal_bytes <= 1ULL << 30,
-                                  "a size from 1MiB to 1GiB");
-         }},
-    Rule{"heartbeat_interval",
-         [](const Config& c) { return longer_than_nothing(c.options.heartbeat_interval); }},
-    Rule{"election_timeout_min",
-         [](const Config& c) {
-           return expected_unless(
-               c.options.election_timeout_min > c.options.heartbeat_interval,
-               "a time longer than heartbeat_interval (" + shown(c, "heartbeat_interval") + ")");
-         },
-         "heartbeat_interval"},
-    Rule{"election_timeout_max",
-         [](const Config& c) {
-           return expected_unless(c.options.election_timeout_max >= c.options.election_timeout_min,
-                                  "a time of at least election_timeout_min (" +
-                                      shown(c, "election_timeout_min") + ")");
-         },
-         "election_timeout_min"},
-    Rule{"park_timeout",
-         [](const Config& c) { return longer_than_nothing(c.options.park_timeout); }},
-    Rule{"request_timeout",
-         [](const Config& c) { return longer_than_nothing(c.options.request_timeout); }},
-    Rule{"lease_drift_ppm",
-         [](const Config& c) {
-           return expected_unless(c.drift_ppm <= node::kDriftPpmMax,
-                                  "a number up to " + std::to_string(node::kDriftPpmMax));
-         }},
-    Rule{"segment_size",
-         [](const Config& c) {
-           const u64 bytes = c.options.segment_bytes;
-           return expected_unless(bytes >= kSegmentBytesMin && bytes % kBlockBytes == 0 &&
-                                      bytes <= bitcask::kSegmentBytesMax,
-                                  "a multiple of 4KiB from 64KiB to 1GiB");
-         }},
-    Rule{"batch_size", wrong_batch_size},
-    Rule{"connections_max",
-         [](const Config& c) {
-           return expected_unless(c.limits.connections_max > 0, "a number from 1 on");
-         }},
-    Rule{"query_buffer_max",
-         [](const Config& c) {
-           return at_least(c.limits.query_bytes_max, kBufferBytesMin, "64KiB");
-         }},
-    Rule{"reply_backlog_max",
-         [](const Config& c) {
-           return at_least(c.limits.backlog_bytes_max, kBufferBytesMin, "64KiB");
-         }},
-    Rule{"client_memory_max",
-         [](const Config& c) {
-           return at_least(c.limits.client_bytes_max, kClientBytesMin,
-                           "16MiB, enough for two of the longest replies");
-         }},
-    Rule{"peer_backlog_max",
-         [](const Config& c) {
-           return at_least(c.limits.peer_backlog_bytes_max, kPeerBufferBytesMin,
-                           "16MiB, enough for two of the longest frames");
-         }},
-    Rule{"slow_client_timeout",
-         [](const Config& c) { return longer_than_nothing(c.limits.slow_client_timeout); }},
-    Rule{"peer_timeout",
-         [](const Config& c) {
-           return expected_unless(
-               c.limits.peer_timeout > c.options.heartbeat_interval,
-               "a time longer than heartbeat_interval (" + shown(c, "heartbeat_interval") + ")");
-         },
-         "heartbeat_interval"},
+  std::string key;
+  Wrong wrong;
+  std::string_view related = {};  // another key that the rule compares with
 };
 
-std::expected<void, Failure> fail(std::string text) {
-  return std::unexpected{Failure{std::move(text)}};
+/// The outcomes of all rules, in the order in which errors are reported.
+std::vector<Rule> apply_rules(const Config& config) {
+  const node::Options& options = config.options;
+  const Limits& limits = config.limits;
+  const std::string above_heartbeat =
+      "a time longer than heartbeat_interval (" + print(options.heartbeat_interval) + ")";
+  const u64 segment = options.segment_bytes;
+  return {
+      {"cluster_id", expect(options.cluster.value != 0, "a number from 1 on")},
+      {"peers", wrong_peers(config)},
+      {"node_id", wrong_node_id(config)},
+      {"log_level", wrong_log_level(config)},
+      {"sentinel_name",
+       expect(!config.sentinel_name.empty() && is_graphic(config.sentinel_name), "one word")},
+      {"log_format",
+       expect(config.log_format == "text" || config.log_format == "json", "text or json")},
+      {"login_timeout", expect_positive(limits.login_timeout)},
+      {"journal_size",
+       expect(config.journal_bytes >= 1ULL << 20 && config.journal_bytes <= 1ULL << 30,
+              "a size from 1MiB to 1GiB")},
+      {"heartbeat_interval", expect_positive(options.heartbeat_interval)},
+      {"election_timeout_min",
+       expect(options.election_timeout_min > options.heartbeat_interval, above_heartbeat),
+       "heartbeat_interval"},
+      {"election_timeout_max",
+       expect(
+           options.election_timeout_max >= options.election_timeout_min,
+           "a time of at least election_timeout_min (" + print(options.election_timeout_min) + ")"),
+       "election_timeout_min"},
+      {"park_timeout", expect_positive(options.park_timeout)},
+      {"request_timeout", expect_positive(options.request_timeout)},
+      {"lease_drift_ppm", expect(config.drift_ppm <= node::kDriftPpmMax,
+                                 "a number up to " + std::to_string(node::kDriftPpmMax))},
+      {"segment_size", expect(segment >= kSegmentBytesMin && segment % kBlockBytes == 0 &&
+                                  segment <= bitcask::kSegmentBytesMax,
+                              "a multiple of 4KiB from 64KiB to 1GiB")},
+      {"batch_size", wrong_batch_size(config)},
+      {"connections_max", expect(limits.connections_max > 0, "a number from 1 on")},
+      {"query_buffer_max",
+       expect(limits.query_bytes_max >= kBufferBytesMin, "a size of at least 64KiB")},
+      {"reply_backlog_max",
+       expect(limits.backlog_bytes_max >= kBufferBytesMin, "a size of at least 64KiB")},
+      {"client_memory_max",
+       expect(limits.client_bytes_max >= kClientBytesMin,
+              "a size of at least 16MiB, enough for two of the longest replies")},
+      {"peer_backlog_max",
+       expect(limits.peer_backlog_bytes_max >= kPeerBufferBytesMin,
+              "a size of at least 16MiB, enough for two of the longest frames")},
+      {"slow_client_timeout", expect_positive(limits.slow_client_timeout)},
+      {"peer_timeout", expect(limits.peer_timeout > options.heartbeat_interval, above_heartbeat),
+       "heartbeat_interval"},
+  };
 }
 
-std::expected<void, Failure> judge(const Config& config, const Rule& rule) {
-  const auto wrong = rule.judge(config);
-  if (!wrong) return {};
-  const std::string name{rule.key};
-  auto origin = config.origins.find(rule.key);
-  // If the wrong value is a default, the given value of the other key is the one to change.
-  if (origin == config.origins.end()) origin = config.origins.find(rule.beside);
-  const std::string where = origin == config.origins.end() ? "" : origin->second + ": ";
-  const std::string found = name == "peers" ? "" : ", found '" + shown(config, rule.key) + "'";
-  return fail(where + name + ": " + *wrong + found);
+Result<void> check_rules(const Config& config) {
+  for (const auto& [key, wrong, related] : apply_rules(config)) {
+    if (!wrong) continue;
+    // If the wrong value is a default, the given value of the other key is the one to change.
+    const auto origin = config.origins.find(config.given(key) ? key : related);
+    const std::string where = origin == config.origins.end() ? "" : origin->second + ": ";
+    const std::string found = key == "peers" ? "" : ", found '" + shown(config, key) + "'";
+    return fail(fmt::format("{}{}: {}{}", where, key, *wrong, found));
+  }
+  return {};
 }
 
 /// Names a key that is missing and has no default.
-std::expected<void, Failure> find_missing(const Config& config) {
-  const bool cluster = config.options.cluster.value != 0 || config.given("cluster_id");
-  if (!cluster) return fail("cluster_id is missing: what is the number of the cluster, from 1 on?");
+Result<void> find_missing(const Config& config) {
+  if (config.options.cluster.value == 0 && !config.given("cluster_id")) {
+    return fail("cluster_id is missing: what is the number of the cluster, from 1 on?");
+  }
   const bool self = !config.options.self.nobody() || config.given("node_id");
   if (!self) return fail("node_id is missing: which of the peers is this node?");
   if (config.peers.empty() && config.founders.empty()) {
@@ -273,7 +229,7 @@ bool is_own_name(const Config& config, const std::string& host) {
   return self != config.peers.end() && (self->address.host == host || self->clients.host == host);
 }
 
-std::expected<void, Failure> settle_tls(Config& config) {
+Result<void> settle_tls(Config& config) {
   // An unset variable in a script must not leave a node open.
   for (const std::string key : {"users_file", "tls_cert", "tls_key", "tls_ca"}) {
     if (!config.given(key) || !shown(config, key).empty()) continue;
@@ -293,14 +249,12 @@ std::expected<void, Failure> settle_tls(Config& config) {
   return {};
 }
 
-std::expected<void, Failure> settle(Config& config) {
+Result<void> settle(Config& config) {
   if (auto settled = settle_tls(config); !settled) return settled;
   if (auto missing = find_missing(config); !missing) return missing;
   std::ranges::sort(config.peers, {}, &Member::id);
   give_way(config);
-  for (const auto& rule : kRules) {
-    if (auto judged = judge(config, rule); !judged) return judged;
-  }
+  if (auto checked = check_rules(config); !checked) return checked;
   config.options.drift_ppm_max = static_cast<u32>(config.drift_ppm);
   config.options.joins = !config.founders.empty();
   config.options.voters = config.founders;

@@ -11,23 +11,20 @@ constexpr std::size_t kFileBytesMax = 1 << 20;
 
 Result<std::string> read_small_file(const std::string& path) {
   std::ifstream file{path, std::ios::binary};
-  if (!file) return std::unexpected{system_failure("open " + path)};
-  std::string text;
-  text.resize(kFileBytesMax + 1);
+  if (!file) return fail_errno("open " + path);
+  std::string text(kFileBytesMax + 1, '\0');
   file.read(text.data(), static_cast<std::streamsize>(text.size()));
-  if (file.bad() || (file.gcount() == 0 && !file.eof())) {
-    return std::unexpected{system_failure("read " + path)};
-  }
+  if (file.bad() || (file.gcount() == 0 && !file.eof())) return fail_errno("read " + path);
   text.resize(static_cast<std::size_t>(file.gcount()));
   if (text.size() > kFileBytesMax) {
-    return std::unexpected{Failure{path + " is larger than 1MiB, so it is no configuration"}};
+    return fail(path + " is larger than 1MiB, so it is no configuration");
   }
   return text;
 }
 
 }  // namespace
 
-std::expected<void, Failure> read_config_file(Config& config, const std::string& path) {
+Result<void> read_config_file(Config& config, const std::string& path) {
   const auto text = read_small_file(path);
   if (!text) return std::unexpected{text.error()};
   config.file = std::filesystem::absolute(path);

@@ -4,11 +4,11 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 
 #include "core/base/describe.hpp"
 #include "core/base/quantity.hpp"
 #include "real/config/config.hpp"
+#include "real/os/text.hpp"
 
 namespace snowflk::real {
 namespace {
@@ -27,7 +27,7 @@ std::unexpected<Failure> expected_text(std::string_view what, std::string_view g
   constexpr std::size_t kShownMax = 60;
   std::string shown{got.substr(0, kShownMax)};
   if (got.size() > kShownMax) shown += "...";
-  return std::unexpected{Failure{"expected " + std::string{what} + ", found '" + shown + "'"}};
+  return fail("expected " + std::string{what} + ", found '" + shown + "'");
 }
 
 std::string_view without_padding(std::string_view text) {
@@ -43,45 +43,48 @@ std::string_view without_line_ending(std::string_view text) {
   return line == text || ::access(std::string{text}.c_str(), F_OK) == 0 ? text : line;
 }
 
-std::optional<u64> whole_number(std::string_view text) {
-  u64 value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (text.empty() || error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
-  return value;
+template <class Integer>
+Result<Integer> parse_count(std::string_view text) {
+  if (const auto count = parse_int<Integer>(text)) return *count;
+  return expected_text("a whole number", text);
 }
 
-std::optional<u64> number_of_units(std::string_view text, std::span<const Unit> units, u64 max) {
+Result<Duration> parse_time(std::string_view text) {
+  if (const auto span = parse_duration(text, kLongestTime)) return *span;
+  return expected_text("a time up to 24h such as 150ms or 2s", text);
+}
+
+Result<u64> parse_size(std::string_view text) {
   const auto digits = std::min(text.find_first_not_of("0123456789"), text.size());
-  const auto count = whole_number(text.substr(0, digits));
-  const auto unit = std::ranges::find(units, text.substr(digits), &Unit::name);
-  if (!count || unit == units.end() || *count > max / unit->factor) return std::nullopt;
+  const auto count = parse_int<u64>(text.substr(0, digits));
+  const auto unit = std::ranges::find(kSizes, text.substr(digits), &Unit::name);
+  if (!count || unit == kSizes.end() || *count > kLargestSize / unit->factor) {
+    return expected_text("a size up to 1024GiB such as 64MiB or 4096B", text);
+  }
   return *count * unit->factor;
 }
 
-std::string in_units(u64 value, std::span<const Unit> units) {
+std::string size_text(u64 value) {
   if (value == 0) return "0B";
-  const auto unit =
-      std::ranges::find_if(units, [&](const Unit& u) { return value % u.factor == 0; });
+  const auto unit = std::ranges::find_if(kSizes, [&](Unit u) { return value % u.factor == 0; });
   return std::to_string(value / unit->factor) + std::string{unit->name};
 }
 
 Result<Member> parse_member(std::string_view text) {
   const auto sign = text.find('=');
-  const auto id = whole_number(text.substr(0, std::min(sign, text.size())));
-  if (sign == std::string_view::npos || !id || *id == 0 || *id > UINT32_MAX) {
+  const NodeId id{parse_int<u32>(text.substr(0, sign)).value_or(0)};
+  if (sign == std::string_view::npos || id.nobody()) {
     return expected_text("id=host:port such as 1=127.0.0.1:7001", text);
   }
-  return parse_addresses(NodeId{static_cast<u32>(*id)}, text.substr(sign + 1));
+  return parse_addresses(id, text.substr(sign + 1));
 }
 
 Result<std::vector<Member>> parse_members(std::string_view text) {
   std::vector<Member> members;
   while (!text.empty()) {
-    const auto comma = std::min(text.find(','), text.size());
-    auto member = parse_member(without_padding(text.substr(0, comma)));
+    auto member = parse_member(without_padding(take_field(text, ',')));
     if (!member) return std::unexpected{member.error()};
     members.push_back(std::move(*member));
-    text.remove_prefix(std::min(comma + 1, text.size()));
   }
   return members;
 }
@@ -102,17 +105,19 @@ Result<TlsMode> parse_tls_mode(std::string_view text) {
 }
 
 template <class T>
-std::expected<void, Failure> assign(T& to, Result<T> value) {
+Result<void> assign(T& to, Result<T> value) {
   if (!value) return std::unexpected{value.error()};
   to = std::move(*value);
   return {};
 }
 
-std::expected<void, Failure> assign_number(u64& to, std::optional<u64> value, std::string_view what,
-                                           std::string_view text) {
-  if (!value) return expected_text(what, text);
-  to = *value;
-  return {};
+std::string peers_text(const std::vector<Member>& members) {
+  std::string text;
+  for (const Member& member : members) {
+    text +=
+        (text.empty() ? "" : ",") + std::to_string(member.id.value) + "=" + addresses_of(member);
+  }
+  return text;
 }
 
 }  // namespace
@@ -130,13 +135,12 @@ Result<Address> parse_address(std::string_view text) {
   }
   std::string_view host = text.substr(0, colon);
   if (host.front() == '[' && host.back() == ']') host = host.substr(1, host.size() - 2);
-  const auto port = whole_number(text.substr(colon + 1));
-  if (!port || *port > 65535) return expected_text("a port from 0 to 65535", text);
-  const auto is_plain = [](char c) { return c > ' ' && c <= '~'; };
-  if (host.empty() || host.size() > kHostBytesMax || !std::ranges::all_of(host, is_plain)) {
+  const auto port = parse_int<u16>(text.substr(colon + 1));
+  if (!port) return expected_text("a port from 0 to 65535", text);
+  if (host.empty() || host.size() > kHostBytesMax || !is_graphic(host)) {
     return expected_text("host:port such as 127.0.0.1:7001", text);
   }
-  return Address{.host = std::string{host}, .port = static_cast<u16>(*port)};
+  return Address{.host = std::string{host}, .port = *port};
 }
 
 std::string text_of(const Address& address) {
@@ -146,55 +150,32 @@ std::string text_of(const Address& address) {
 }
 
 Result<Member> parse_addresses(NodeId id, std::string_view text) {
-  const auto at = std::min(text.find('@'), text.size());
-  auto address = parse_address(text.substr(0, at));
+  const auto at = text.find('@');
+  const auto address = parse_address(text.substr(0, at));
   if (!address) return std::unexpected{address.error()};
-  Member member{.id = id, .address = std::move(*address)};
-  if (at < text.size()) {
-    auto clients = parse_address(text.substr(at + 1));
-    if (!clients) return std::unexpected{clients.error()};
-    member.clients = std::move(*clients);
-  }
-  return member;
+  const auto clients =
+      at == std::string_view::npos ? Address{} : parse_address(text.substr(at + 1));
+  if (!clients) return std::unexpected{clients.error()};
+  return Member{.id = id, .address = *address, .clients = *clients};
 }
 
 std::string addresses_of(const Member& member) {
   return text_of(member.address) + (member.clients.given() ? "@" + text_of(member.clients) : "");
 }
 
-std::expected<void, Failure> set(Config& config, const Key& key, std::string_view text) {
+Result<void> set(Config& config, const Key& key, std::string_view text) {
   const bool is_string = std::holds_alternative<std::string*>(key.slot(config));
   text = is_string ? without_line_ending(text) : without_padding(text);
   return std::visit(
       Overloaded{
-          [&](ClusterId* id) {
-            return assign_number(id->value, whole_number(text), "a whole number", text);
-          },
-          [&](NodeId* id) -> std::expected<void, Failure> {
-            const auto value = whole_number(text);
-            if (!value || *value > UINT32_MAX) return expected_text("a whole number", text);
-            id->value = static_cast<u32>(*value);
-            return {};
-          },
+          [&](ClusterId* id) { return assign(id->value, parse_count<u64>(text)); },
+          [&](NodeId* id) { return assign(id->value, parse_count<u32>(text)); },
           [&](std::vector<Member>* members) { return assign(*members, parse_members(text)); },
           [&](Address* address) { return assign(*address, parse_address(text)); },
-          [&](std::string* string) -> std::expected<void, Failure> {
-            *string = text;
-            return {};
-          },
-          [&](Duration* span) -> std::expected<void, Failure> {
-            const auto value = parse_duration(text, kLongestTime);
-            if (!value) return expected_text("a time up to 24h such as 150ms or 2s", text);
-            *span = *value;
-            return {};
-          },
-          [&](SizeSlot slot) {
-            return assign_number(*slot.bytes, number_of_units(text, kSizes, kLargestSize),
-                                 "a size up to 1024GiB such as 64MiB or 4096B", text);
-          },
-          [&](CountSlot slot) {
-            return assign_number(*slot.count, whole_number(text), "a whole number", text);
-          },
+          [&](std::string* string) { return assign(*string, Result<std::string>{text}); },
+          [&](Duration* span) { return assign(*span, parse_time(text)); },
+          [&](SizeSlot slot) { return assign(*slot.bytes, parse_size(text)); },
+          [&](CountSlot slot) { return assign(*slot.count, parse_count<u64>(text)); },
           [&](TlsMode* mode) { return assign(*mode, parse_tls_mode(text)); },
           [&](bool* on) { return assign(*on, parse_switch(text)); }},
       key.slot(config));
@@ -204,19 +185,11 @@ std::string show(const Config& config, const Key& key) {
   Config copy = config;
   return std::visit(Overloaded{[](ClusterId* id) { return std::to_string(id->value); },
                                [](NodeId* id) { return std::to_string(id->value); },
-                               [](std::vector<Member>* members) {
-                                 std::string text;
-                                 for (const auto& member : *members) {
-                                   if (!text.empty()) text += ',';
-                                   text +=
-                                       std::to_string(member.id.value) + "=" + addresses_of(member);
-                                 }
-                                 return text;
-                               },
+                               [](std::vector<Member>* members) { return peers_text(*members); },
                                [](Address* address) { return text_of(*address); },
                                [](std::string* string) { return *string; },
                                [](Duration* span) { return print(*span); },
-                               [](SizeSlot slot) { return in_units(*slot.bytes, kSizes); },
+                               [](SizeSlot slot) { return size_text(*slot.bytes); },
                                [](CountSlot slot) { return std::to_string(*slot.count); },
                                [](TlsMode* mode) { return std::string{name_of(*mode)}; },
                                [](bool* on) { return std::string{*on ? "on" : "off"}; }},

@@ -25,7 +25,7 @@ std::string place(std::string_view name, const YAML::Mark& mark) {
 
 std::unexpected<Failure> complain(std::string_view name, const YAML::Mark& mark,
                                   std::string_view what) {
-  return std::unexpected{Failure{place(name, mark) + ": " + std::string{what}}};
+  return fail(place(name, mark) + ": " + std::string{what});
 }
 
 std::string unknown(std::string_view word, std::span<const std::string_view> known) {
@@ -38,8 +38,7 @@ std::string unknown(std::string_view word, std::span<const std::string_view> kno
 
 /// Calls each(key, key node, value node) for the pairs of a map, up to the first failure.
 template <class Each>
-std::expected<void, Failure> for_each_pair(const YAML::Node& map, std::string_view name,
-                                           Each&& each) {
+Result<void> for_each_pair(const YAML::Node& map, std::string_view name, Each&& each) {
   std::set<std::string> seen;
   for (const auto& pair : map) {
     if (!pair.first.IsScalar()) return complain(name, pair.first.Mark(), "a key must be a word");
@@ -58,28 +57,23 @@ Result<std::string> member_text(const YAML::Node& node, std::string_view name) {
   static constexpr std::array<std::string_view, 3> kWords{"id", "address", "clients"};
   if (!node.IsMap()) return complain(name, node.Mark(), "a peer is { id: 1, address: host:port }");
   std::array<std::string, 3> values;
-  const auto read =
-      for_each_pair(node, name,
-                    [&](const std::string& key, const YAML::Node& at,
-                        const YAML::Node& value) -> std::expected<void, Failure> {
-                      const auto word = std::ranges::find(kWords, key);
-                      if (word == kWords.end()) {
-                        return complain(name, at.Mark(), unknown(key, kWords));
-                      }
-                      if (!value.IsScalar()) {
-                        return complain(name, value.Mark(), key + " must be one value");
-                      }
-                      values[static_cast<std::size_t>(word - kWords.begin())] = value.Scalar();
-                      return {};
-                    });
+  const auto read_field = [&](const std::string& key, const YAML::Node& at,
+                              const YAML::Node& value) -> Result<void> {
+    const auto word = std::ranges::find(kWords, key);
+    if (word == kWords.end()) return complain(name, at.Mark(), unknown(key, kWords));
+    if (!value.IsScalar()) return complain(name, value.Mark(), key + " must be one value");
+    values[static_cast<std::size_t>(word - kWords.begin())] = value.Scalar();
+    return {};
+  };
+  const auto read = for_each_pair(node, name, read_field);
   if (!read) return std::unexpected{read.error()};
   if (values[0].empty()) return complain(name, node.Mark(), "the peer has no id");
   if (values[1].empty()) return complain(name, node.Mark(), "the peer has no address");
   return values[0] + "=" + values[1] + (values[2].empty() ? "" : "@" + values[2]);
 }
 
-std::expected<void, Failure> read_members(Config& config, const Key& key, const YAML::Node& value,
-                                          std::string_view name) {
+Result<void> read_members(Config& config, const Key& key, const YAML::Node& value,
+                          std::string_view name) {
   std::vector<Member> members;
   for (const auto& node : value) {
     const auto text = member_text(node, name);
@@ -95,14 +89,12 @@ std::expected<void, Failure> read_members(Config& config, const Key& key, const 
 
 std::string unknown_key(const std::string& word) {
   std::vector<std::string_view> known;
-  known.reserve(keys().size());
   for (const auto& each : keys()) known.push_back(each.name);
   return unknown(word, known);
 }
 
-std::expected<void, Failure> read_pair(Config& config, const std::string& word,
-                                       const YAML::Node& at, const YAML::Node& value,
-                                       std::string_view name) {
+Result<void> read_pair(Config& config, const std::string& word, const YAML::Node& at,
+                       const YAML::Node& value, std::string_view name) {
   const auto key = std::ranges::find(keys(), word, &Key::name);
   if (key == keys().end()) return complain(name, at.Mark(), unknown_key(word));
   const bool members = std::holds_alternative<std::vector<Member>*>(key->slot(config));
@@ -161,22 +153,19 @@ class Outline final : public YAML::EventHandler {
 
 /// Refuses a text that holds a second document. It looks for no third one: behind some malformed
 /// texts yaml-cpp finds documents without end.
-std::optional<Failure> second_document(const std::string& text, std::string_view name) {
+void require_one_document(const std::string& text) {
   std::istringstream stream{text};
   YAML::Parser parser{stream};
-  Outline only;
-  if (!parser.HandleNextDocument(only)) return std::nullopt;
+  Outline first;
   Outline second;
-  if (!parser.HandleNextDocument(second)) return std::nullopt;
-  return complain(name, second.first().value_or(YAML::Mark{}),
-                  "a second document; the file must hold one")
-      .error();
+  if (!parser.HandleNextDocument(first) || !parser.HandleNextDocument(second)) return;
+  throw YAML::ParserException{second.first().value_or(YAML::Mark{}),
+                              "a second document; the file must hold one"};
 }
 
-std::expected<void, Failure> read_document(Config& config, const std::string& text,
-                                           std::string_view name) {
+Result<void> read_document(Config& config, const std::string& text, std::string_view name) {
   try {
-    if (auto wrong = second_document(text, name)) return std::unexpected{*std::move(wrong)};
+    require_one_document(text);
     const YAML::Node root = YAML::Load(text);
     if (root.IsNull()) return {};
     if (!root.IsMap()) return complain(name, root.Mark(), "expected 'key: value' lines");
@@ -205,15 +194,14 @@ std::string paste_hint(const std::string& text) {
 
 }  // namespace
 
-std::expected<void, Failure> set_named(Config& config, std::string_view name, std::string_view text,
-                                       const std::string& origin) {
+Result<void> set_named(Config& config, std::string_view name, std::string_view text,
+                       const std::string& origin) {
   const auto key = std::ranges::find(keys(), name, &Key::name);
   if (key != keys().end()) return set_from(config, *key, text, origin);
-  return std::unexpected{Failure{origin + ": " + unknown_key(std::string{name})}};
+  return fail(origin + ": " + unknown_key(std::string{name}));
 }
 
-std::expected<void, Failure> read_yaml(Config& config, const std::string& text,
-                                       std::string_view name) {
+Result<void> read_yaml(Config& config, const std::string& text, std::string_view name) {
   // YAML allows CR as a line break, but yaml-cpp does not. It decodes UTF-16 and UTF-32 itself.
   const bool is_wide = text.contains('\0');
   if (is_wide && text.contains('\r') && !text.contains('\n')) {

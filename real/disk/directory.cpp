@@ -6,10 +6,8 @@
 
 #include <algorithm>
 #include <array>
-#include <chrono>
 #include <cstdio>
 #include <filesystem>
-#include <thread>
 #include <tuple>
 
 #include "core/bitcask/format/meta.hpp"
@@ -25,8 +23,7 @@ constexpr const char* kRefusedMark = "REFUSED";
 constexpr mode_t kDirectoryMode = 0700;
 
 /// Makes a missing directory, and those above it. Appends each of them to `made`.
-std::expected<void, Failure> make_directory(const std::filesystem::path& path,
-                                            std::vector<std::string>& made) {
+Result<void> make_directory(const std::filesystem::path& path, std::vector<std::string>& made) {
   const auto parent = path.parent_path();
   const auto make = [&] { return ::mkdir(path.c_str(), kDirectoryMode) == 0; };
   bool is_made = make();
@@ -35,12 +32,12 @@ std::expected<void, Failure> make_directory(const std::filesystem::path& path,
     is_made = make();
   }
   if (!is_made && errno == EEXIST) return {};
-  if (!is_made) return std::unexpected{system_failure("make the directory " + path.native())};
+  if (!is_made) return fail_errno("make the directory " + path.native());
   made.push_back(path.native());
   // If the name of the directory is lost, so is everything in it.
   const Fd above{::open(parent.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
   if (!above.open() || ::fsync(above.get()) != 0) {
-    return std::unexpected{system_failure("make the directory " + path.native() + " durable")};
+    return fail_errno("make the directory " + path.native() + " durable");
   }
   return {};
 }
@@ -55,7 +52,7 @@ bool is_of_journal(const std::string& path, const std::string& name,
 
 /// Refuses to bootstrap among foreign files: the path is probably mistyped. If one of our own files
 /// is there, an earlier bootstrap was interrupted, or is complete.
-std::expected<void, Failure> refuse_foreign(const std::string& path, const std::string& journal) {
+Result<void> refuse_foreign(const std::string& path, const std::string& journal) {
   const auto names = names_in(path);
   if (!names) return std::unexpected{names.error()};
   std::string foreign;
@@ -68,20 +65,24 @@ std::expected<void, Failure> refuse_foreign(const std::string& path, const std::
     if (foreign.empty() || name < foreign) foreign = name;
   }
   if (foreign.empty()) return {};
-  return std::unexpected{
-      Failure{"the directory " + path + " holds '" + foreign.substr(0, 60) +
-                  "', which is no file of a node: bootstrap in a new or empty directory",
-              true}};
+  return lasting_failure("the directory " + path + " holds '" + foreign.substr(0, 60) +
+                         "', which is no file of a node: bootstrap in a new or empty directory");
 }
 
 /// Reads the beginning of a file. A missing one leaves `into` as it is.
-std::expected<void, Failure> read_if_there(const std::string& path, MutableBytes into) {
+Result<void> read_if_there(const std::string& path, MutableBytes into) {
   const Fd fd{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};
   if (!fd.open() && errno == ENOENT) return {};
-  if (!fd.open()) return std::unexpected{system_failure("open " + path)};
+  if (!fd.open()) return fail_errno("open " + path);
   const auto got = read_whole(fd.get(), into, 0);
-  if (!got) return std::unexpected{system_failure("read " + path, got.error())};
+  if (!got) return fail_errno("read " + path, got.error());
   return {};
+}
+
+/// Reads one file of ids into its part of `all`.
+Result<void> read_ids_file(const std::string& directory, u64 file, MutableBytes all) {
+  return read_if_there(path_of(directory, {bitcask::FileKind::ids, file}),
+                       all.subspan(file * bitcask::kIdsFileBytes, bitcask::kIdsFileBytes));
 }
 
 }  // namespace
@@ -93,7 +94,7 @@ Result<std::vector<std::string>> names_in(const std::string& path) {
   for (; !error && at != std::filesystem::directory_iterator{}; at.increment(error)) {
     names.push_back(at->path().filename().native());
   }
-  if (error) return std::unexpected{system_failure("list " + path, error.value())};
+  if (error) return fail_errno("list " + path, error.value());
   return names;
 }
 
@@ -101,9 +102,7 @@ std::optional<bitcask::DirectoryIds> ids_in(const std::string& path) {
   std::vector<std::byte> bytes(bitcask::kIdsFiles * bitcask::kIdsFileBytes);
   for (u64 file = 0; file < bitcask::kIdsFiles; ++file) {
     // A start reads them again, and reports a failure then.
-    std::ignore = read_if_there(
-        path_of(path, {bitcask::FileKind::ids, file}),
-        MutableBytes{bytes}.subspan(file * bitcask::kIdsFileBytes, bitcask::kIdsFileBytes));
+    std::ignore = read_ids_file(path, file, bytes);
   }
   return bitcask::decode_ids(bytes);
 }
@@ -128,7 +127,7 @@ std::optional<bitcask::Manifest> manifest_in(const std::string& path) {
   return *std::move(manifest);
 }
 
-std::expected<void, Failure> check_type_is_readable(const std::string& path) {
+Result<void> check_type_is_readable(const std::string& path) {
   std::array<std::byte, 1> first{};
   return read_if_there(path + "/" + kTypeFile, first);
 }
@@ -139,7 +138,7 @@ bool take_lock(int fd, Duration timeout, bool shared) {
     if (::flock(fd, (shared ? LOCK_SH : LOCK_EX) | LOCK_NB) == 0) return true;
     if (errno == EINTR) continue;
     if (errno != EWOULDBLOCK || monotonic_now() >= end) return false;
-    std::this_thread::sleep_for(std::chrono::nanoseconds{kPause.value});
+    sleep_for(kPause);
   }
 }
 
@@ -175,23 +174,21 @@ int Directory::open_flags() const { return (is_read_only_ ? O_RDONLY : O_RDWR) |
 Result<void> Directory::mark_refused() const {
   const Fd mark{::openat(fd(), kRefusedMark, O_WRONLY | O_CREAT | O_CLOEXEC, S_IRUSR | S_IWUSR)};
   if (mark.open() && ::fsync(fd()) == 0) return {};
-  return std::unexpected{system_failure("write " + path_ + "/" + kRefusedMark)};
+  return fail_errno("write " + path_ + "/" + kRefusedMark);
 }
 
-std::expected<void, Failure> Directory::lock(Duration timeout) {
+Result<void> Directory::lock(Duration timeout) {
   directory_ = Fd{::open(path_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
-  if (!directory_.open()) return std::unexpected{system_failure("open the directory " + path_)};
+  if (!directory_.open()) return fail_errno("open the directory " + path_);
   if (::faccessat(fd(), kRefusedMark, F_OK, 0) == 0) {
-    return std::unexpected{Failure{"the cluster has refused the directory " + path_ + ". " +
-                                       std::string{node::kJoinAnewAdvice},
-                                   true}};
+    return lasting_failure("the cluster has refused the directory " + path_ + ". " +
+                           std::string{node::kJoinAnewAdvice});
   }
   if (::faccessat(fd(), kBackupMark, F_OK, 0) == 0) {
-    return std::unexpected{Failure{
-        "the directory " + path_ + " is a backup, or a restore was cut short: see snowflk restore",
-        true}};
+    return lasting_failure("the directory " + path_ +
+                           " is a backup, or a restore was cut short: see snowflk restore");
   }
-  if (errno != ENOENT) return std::unexpected{system_failure("look into the directory " + path_)};
+  if (errno != ENOENT) return fail_errno("look into the directory " + path_);
   const Failure in_use{"another server uses the directory " + path_};
   // Lock the directory itself too, because the file LOCK may have been removed. Some network file
   // systems cannot lock a directory, so other errors are ignored.
@@ -204,7 +201,7 @@ std::expected<void, Failure> Directory::lock(Duration timeout) {
     made_.push_back(lock);
   }
   lock_ = Fd{::openat(fd(), "LOCK", open_flags() | (is_read_only_ ? 0 : O_CREAT), kFileMode)};
-  if (!lock_.open()) return std::unexpected{system_failure("open " + lock)};
+  if (!lock_.open()) return fail_errno("open " + lock);
   if (take_lock(lock_.get(), timeout, is_read_only_)) return {};
   return std::unexpected{errno == EWOULDBLOCK ? in_use : system_failure("lock " + lock)};
 }
@@ -223,7 +220,7 @@ Result<std::vector<bitcask::FoundFile>> Directory::files() const {
     if (!file) continue;  // Not a file of the log: LOCK, or somebody's notes.
     struct stat status{};
     if (::fstatat(fd(), name.c_str(), &status, 0) != 0) {
-      return std::unexpected{system_failure("look at " + path_of(path_, *file))};
+      return fail_errno("look at " + path_of(path_, *file));
     }
     found.push_back({.file = *file, .size = static_cast<u64>(status.st_size)});
   }
@@ -238,7 +235,7 @@ Result<BootFiles> Directory::boot_files() const {
     const Fd file{::openat(fd(), bitcask::file_name(each.file).c_str(), open_flags())};
     // What the disk cannot read is judged by the node, which may have a copy.
     if (file.open() || is_unreadable(errno)) continue;
-    return std::unexpected{system_failure("open " + path_of(path_, each.file))};
+    return fail_errno("open " + path_of(path_, each.file));
   }
   if (auto type = check_type_is_readable(path_); !type) return std::unexpected{type.error()};
   BootFiles boot{.files = std::move(*found), .ids = {}, .warning = {}};
@@ -248,18 +245,16 @@ Result<BootFiles> Directory::boot_files() const {
 
 /// A node without ids takes a new one, and its cluster refuses it from then on. So a failed read
 /// ends the start, unless the other file has the ids.
-std::expected<void, Failure> Directory::read_ids(BootFiles& into) const {
+Result<void> Directory::read_ids(BootFiles& into) const {
   into.ids.resize(bitcask::kIdsFiles * bitcask::kIdsFileBytes);
   for (u64 file = 0; file < bitcask::kIdsFiles; ++file) {
-    auto read = read_if_there(
-        path_of(path_, {bitcask::FileKind::ids, file}),
-        MutableBytes{into.ids}.subspan(file * bitcask::kIdsFileBytes, bitcask::kIdsFileBytes));
+    auto read = read_ids_file(path_, file, into.ids);
     if (read) continue;
     if (!is_unreadable(read.error().error)) return read;
     into.warning = read.error().text;
   }
   if (into.warning.empty() || bitcask::decode_ids(into.ids)) return {};
-  return std::unexpected{Failure{into.warning}};
+  return fail(into.warning);
 }
 
 bool Directory::lacks_metadata() const {

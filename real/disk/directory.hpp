@@ -54,8 +54,8 @@ class Directory {
 
  private:
   explicit Directory(std::string path) : path_(std::move(path)) {}
-  std::expected<void, Failure> lock(Duration timeout);
-  std::expected<void, Failure> read_ids(BootFiles& into) const;
+  Result<void> lock(Duration timeout);
+  Result<void> read_ids(BootFiles& into) const;
 
   std::string path_;
   Fd directory_;
@@ -74,7 +74,7 @@ std::optional<bitcask::DirectoryIds> ids_in(const std::string& path);
 std::optional<bitcask::Manifest> manifest_in(const std::string& path);
 
 /// Fails if the directory `path` has a file TYPE that cannot be read.
-std::expected<void, Failure> check_type_is_readable(const std::string& path);
+Result<void> check_type_is_readable(const std::string& path);
 
 /// Takes a lock that another process may hold until it has ended. False, with errno: EWOULDBLOCK if
 /// it still does after `timeout`.

@@ -5,7 +5,7 @@
 #include <sys/uio.h>
 
 #include <algorithm>
-#include <chrono>
+#include <functional>
 #include <utility>
 
 #include "core/base/assert.hpp"
@@ -17,7 +17,7 @@ namespace snowflk::real {
 namespace {
 
 constexpr int kTriesAtFailure = 5;
-constexpr std::chrono::milliseconds kPauseAtFailure{20};
+constexpr Duration kPauseAtFailure = milliseconds(20);
 
 /// Whether the read has failed for a reason that may pass, such as a lack of memory. The core does
 /// not hear of such a failure, so it cannot try again.
@@ -28,10 +28,9 @@ bool may_pass(const ReadResult& result) {
 unsigned at(bitcask::Lane lane) { return static_cast<unsigned>(lane); }
 
 void ring(int eventfd) {
-  const u64 one = 1;
-  const ssize_t wrote = ::write(eventfd, &one, sizeof one);
+  const int result = ::eventfd_write(eventfd, 1);
   // If the counter is full, the write fails, but the descriptor is readable all the same.
-  SNOWFLK_ASSERT(wrote == static_cast<ssize_t>(sizeof one) || errno == EAGAIN);
+  SNOWFLK_ASSERT(result == 0 || errno == EAGAIN);
 }
 
 bool is_probe(const bitcask::DiskAction& action) {
@@ -53,14 +52,14 @@ Result<std::unique_ptr<FileDisk>> FileDisk::start(const Directory& directory,
                                                   std::size_t open_max) {
   SNOWFLK_ASSERT(open_max >= kOpenMin);
   Fd ready{::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
-  if (!ready.open()) return std::unexpected{system_failure("make an eventfd")};
+  if (!ready.open()) return fail_errno("make an eventfd");
   std::unique_ptr<FileDisk> disk{new FileDisk{directory, std::move(ready), open_max}};
   try {
-    disk->operations_thread_ = std::thread{&FileDisk::run_operations, disk.get()};
-    disk->reads_thread_ = std::thread{&FileDisk::run_reads, disk.get()};
-    disk->sync_thread_ = std::thread{&FileDisk::run_delegated_syncs, disk.get()};
+    disk->operations_thread_ = std::jthread{std::bind_front(&FileDisk::run_operations, disk.get())};
+    disk->reads_thread_ = std::jthread{std::bind_front(&FileDisk::run_reads, disk.get())};
+    disk->sync_thread_ = std::jthread{std::bind_front(&FileDisk::run_delegated_syncs, disk.get())};
   } catch (const std::system_error& error) {
-    return std::unexpected{system_failure("start a thread", error.code().value())};
+    return fail_errno("start a thread", error.code().value());
   }
   return disk;
 }
@@ -80,9 +79,6 @@ FileDisk::~FileDisk() {
   work_.notify_one();
   read_work_.notify_one();
   sync_work_.notify_one();
-  if (sync_thread_.joinable()) sync_thread_.join();
-  if (operations_thread_.joinable()) operations_thread_.join();
-  if (reads_thread_.joinable()) reads_thread_.join();
 }
 
 void FileDisk::submit(const bitcask::DiskRead& read) {
@@ -112,8 +108,8 @@ void FileDisk::kick() {
 }
 
 void FileDisk::collect(std::vector<DiskResult>& results) {
-  u64 rings = 0;
-  [[maybe_unused]] const auto got = ::read(ready_.get(), &rings, sizeof rings);
+  eventfd_t count = 0;
+  ::eventfd_read(ready_.get(), &count);
   for (auto& read : read_at_once_) results.emplace_back(std::move(read));
   read_at_once_.clear();
   const std::size_t first = results.size();
@@ -211,7 +207,7 @@ void FileDisk::run_reads() {
     ReadResult result{
         .id = pending.read.id, .file = pending.read.file, .bytes = read_from_disk(pending)};
     for (int tried = 1; tried < kTriesAtFailure && may_pass(result); ++tried) {
-      std::this_thread::sleep_for(kPauseAtFailure);
+      sleep_for(kPauseAtFailure);
       result.bytes = read_from_disk(pending);
     }
     lock.lock();

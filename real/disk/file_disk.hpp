@@ -112,9 +112,10 @@ class FileDisk {
   std::optional<DelegatedSync> delegated_;
   std::vector<DiskResult> results_;
 
-  std::thread operations_thread_;
-  std::thread reads_thread_;
-  std::thread sync_thread_;
+  // The last members, so that they are joined before the others are destroyed.
+  std::jthread reads_thread_;
+  std::jthread operations_thread_;
+  std::jthread sync_thread_;
 };
 
 }  // namespace snowflk::real

@@ -11,13 +11,9 @@
 #include "core/typed/description.hpp"
 
 namespace snowflk::real {
-namespace {
 
-/// Durable once it has returned: first the bytes, then the name.
-std::expected<void, Failure> write_type(const Directory& directory, const std::string& text) {
-  const auto failed = [&] {
-    return std::unexpected{system_failure("write " + directory.path() + "/" + kTypeFile)};
-  };
+Result<void> write_type(const Directory& directory, const std::string& text) {
+  const auto failed = [&] { return fail_errno("write " + directory.path() + "/" + kTypeFile); };
   const std::string made = std::string{kTypeFile} + ".new";
   const Fd fd{::openat(directory.fd(), made.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC,
                        S_IRUSR | S_IWUSR | S_IRGRP | S_IROTH)};
@@ -29,8 +25,10 @@ std::expected<void, Failure> write_type(const Directory& directory, const std::s
   return {};
 }
 
+namespace {
+
 /// Empty if there is no such file.
-std::expected<std::string, Failure> held_type(const std::string& directory) {
+Result<std::string> held_type(const std::string& directory) {
   const std::string path = directory + "/" + kTypeFile;
   const Fd fd{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};
   std::string text;
@@ -42,46 +40,27 @@ std::expected<std::string, Failure> held_type(const std::string& directory) {
     if (got < 0) break;
     text.append(buffer.data(), static_cast<std::size_t>(got));
   }
-  return std::unexpected{system_failure("read " + path)};
-}
-
-/// `difference(held)` says why the directory is refused.
-template <class Difference>
-std::expected<void, Failure> claim(const Directory& directory, const std::string& description,
-                                   const Difference& difference) {
-  const auto held = held_type(directory.path());
-  if (!held) return std::unexpected{held.error()};
-  if (*held == description) return {};
-  const auto files = directory.files();
-  if (!files) return std::unexpected{files.error()};
-  if (held->empty() && files->empty()) return write_type(directory, description);
-  if (const auto why = difference(*held)) {
-    return std::unexpected{
-        Failure{"the directory " + directory.path() + " is refused: " + *why, true}};
-  }
-  return {};
+  return fail_errno("read " + path);
 }
 
 }  // namespace
 
 std::string read_type(const std::string& path) { return held_type(path).value_or(""); }
 
-std::expected<void, Failure> claim_type(const Directory& directory,
-                                        const std::string& description) {
-  return claim(directory, description, [&](const std::string& held) {
-    return typed::difference(description, held, typed::Growth::allowed);
-  });
+Result<void> claim_for(const Directory& directory, const AnyType* type) {
+  const std::string description = type != nullptr ? typed::describe(*type, 1) : "";
+  const auto held = held_type(directory.path());
+  if (!held) return std::unexpected{held.error()};
+  if (*held == description) return {};
+  const auto files = directory.files();
+  if (!files) return std::unexpected{files.error()};
+  if (held->empty() && files->empty()) return write_type(directory, description);
+  const auto why = typed::program_difference(type, *held, typed::Growth::allowed);
+  if (why) return lasting_failure("the directory " + directory.path() + " is refused: " + *why);
+  return {};
 }
 
-std::expected<void, Failure> claim_for(const Directory& directory, const AnyType* type) {
-  return claim(directory, type != nullptr ? typed::describe(*type, 1) : "",
-               [&](const std::string& held) {
-                 return typed::program_difference(type, held, typed::Growth::allowed);
-               });
-}
-
-std::expected<void, Failure> TypeRenewal::follow(const node::Node& node,
-                                                 const Directory& directory) {
+Result<void> TypeRenewal::follow(const node::Node& node, const Directory& directory) {
   const AnyType* const type = kv::service_of(node.options().type).type();
   if (type == nullptr) return {};
   if (version_ == 0) version_ = typed::version_in(read_type(directory.path()));

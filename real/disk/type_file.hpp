@@ -1,7 +1,6 @@
 // The file TYPE names what a data directory replicates. The key-value store has none.
 #pragma once
 
-#include <expected>
 #include <string>
 #include <utility>
 
@@ -22,12 +21,12 @@ inline constexpr const char* kTypeFile = "TYPE";
 /// The description in the directory `path`; empty if it has none.
 std::string read_type(const std::string& path);
 
-/// Refuses a directory of another type. Names the type in a new one. `description`:
-/// core/typed/description.hpp.
-std::expected<void, Failure> claim_type(const Directory& directory, const std::string& description);
-/// The same for a program with all versions of `type`; null: the key-value store. A new directory
-/// gets the oldest one.
-std::expected<void, Failure> claim_for(const Directory& directory, const AnyType* type);
+/// Replaces the description (core/typed/description.hpp) atomically and durably.
+Result<void> write_type(const Directory& directory, const std::string& text);
+
+/// Refuses a directory that holds no version of `type`. Null means the key-value store. A new
+/// directory gets the oldest version.
+Result<void> claim_for(const Directory& directory, const AnyType* type);
 
 /// Names the type again if it has got another command, or a command another field. The older
 /// program refuses the directory from then on. So this waits until the node has a leader, which
@@ -37,7 +36,7 @@ class TypeRenewal {
  public:
   /// To be called after each step of `node`, before its effects are performed. REQUIRES:
   /// claim_for() has succeeded.
-  std::expected<void, Failure> follow(const node::Node& node, const Directory& directory);
+  Result<void> follow(const node::Node& node, const Directory& directory);
   /// The newest version of its type that the directory has begun.
   [[nodiscard]] u32 version() const { return version_; }
   /// A line for the log, once, after version() has changed; else empty.

@@ -12,26 +12,21 @@ Result<ListeningPort> ListeningPort::start(const Address& address, Source source
   if (!address.given()) return port;
   const auto endpoints = Endpoint::find(address);
   if (!endpoints && !may_widen) {
-    return std::unexpected{
-        Failure{"cannot listen at " + text_of(address) + ": " + endpoints.error().text}};
+    return fail("cannot listen at " + text_of(address) + ": " + endpoints.error().text);
   }
   if (!endpoints) {
     // The name may resolve later, on this machine or on others, so listen at all addresses.
     log(LogLevel::warn, "{}; listens at all addresses of this machine", endpoints.error().text);
-    if (auto listens = port.listen({Endpoint::everywhere(address.port)}); !listens) {
-      return std::unexpected{listens.error()};
-    }
-    return port;
   }
-  if (auto listens = port.listen(*endpoints); !listens) {
-    return std::unexpected{listens.error()};
-  }
-  port.narrow_ =
-      !is_numeric(address.host) && std::ranges::all_of(*endpoints, &Endpoint::is_loopback);
+  const auto listens =
+      port.listen(endpoints ? *endpoints : std::vector{Endpoint::everywhere(address.port)});
+  if (!listens) return std::unexpected{listens.error()};
+  port.narrow_ = endpoints && !is_numeric(address.host) &&
+                 std::ranges::all_of(*endpoints, &Endpoint::is_loopback);
   return port;
 }
 
-std::expected<void, Failure> ListeningPort::listen(const std::vector<Endpoint>& endpoints) {
+Result<void> ListeningPort::listen(const std::vector<Endpoint>& endpoints) {
   std::vector<Fd> sockets;
   int absent = 0;
   for (const Endpoint& endpoint : endpoints) {
@@ -43,12 +38,10 @@ std::expected<void, Failure> ListeningPort::listen(const std::vector<Endpoint>& 
     // The machine may lack one of the addresses, such as that of IPv6.
     absent = fd.error();
     if (absent != EADDRNOTAVAIL && absent != EAFNOSUPPORT) {
-      return std::unexpected{system_failure("listen at " + endpoint.text(), absent)};
+      return fail_errno("listen at " + endpoint.text(), absent);
     }
   }
-  if (sockets.empty()) {
-    return std::unexpected{system_failure("listen at " + endpoints.front().text(), absent)};
-  }
+  if (sockets.empty()) return fail_errno("listen at " + endpoints.front().text(), absent);
   for (const Fd& fd : sockets) {
     if (auto added = poller_->add(fd.get(), {.source = source_}); !added) return added;
   }
@@ -102,16 +95,15 @@ void ListeningPort::close() {
   narrow_ = false;  // Nothing is left to widen.
 }
 
-std::expected<void, Failure> ListeningPort::widen() {
+Result<void> ListeningPort::widen() {
   narrow_ = false;
   sockets_.clear();  // They would keep the port.
-  if (auto listens = listen({Endpoint::everywhere(address_.port)}); !listens) {
-    if (const auto before = Endpoint::find(address_)) {
-      if (auto again = listen(*before); !again) return again;
-    }
-    return listens;
+  auto widened = listen({Endpoint::everywhere(address_.port)});
+  if (widened) return widened;
+  if (const auto before = Endpoint::find(address_)) {
+    if (auto restored = listen(*before); !restored) return restored;
   }
-  return {};
+  return widened;
 }
 
 std::string ListeningPort::text() const {

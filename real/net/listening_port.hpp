@@ -45,7 +45,7 @@ class ListeningPort {
   /// Whether it listens beyond the loopback.
   [[nodiscard]] bool is_exposed() const { return exposed_; }
   /// Listens at all addresses of the machine instead. If that fails, it goes on as before.
-  std::expected<void, Failure> widen();
+  Result<void> widen();
 
   /// "127.0.0.1:7001, [::1]:7001"
   [[nodiscard]] std::string text() const;
@@ -53,7 +53,7 @@ class ListeningPort {
  private:
   ListeningPort(Address address, Source source, Poller& poller)
       : address_(std::move(address)), poller_(&poller), source_(source) {}
-  std::expected<void, Failure> listen(const std::vector<Endpoint>& endpoints);
+  Result<void> listen(const std::vector<Endpoint>& endpoints);
   void watch();
 
   Address address_;

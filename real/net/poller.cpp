@@ -36,14 +36,14 @@ int whole_milliseconds(Duration timeout) {
 
 Result<Poller> Poller::make() {
   Fd epoll{::epoll_create1(EPOLL_CLOEXEC)};
-  if (!epoll.open()) return std::unexpected{system_failure("make an epoll set")};
+  if (!epoll.open()) return fail_errno("make an epoll set");
   return Poller{std::move(epoll)};
 }
 
-std::expected<void, Failure> Poller::add(int fd, Token token, bool writable) {
+Result<void> Poller::add(int fd, Token token, bool writable) {
   epoll_event event = wish(token, true, writable);
   if (::epoll_ctl(epoll_.get(), EPOLL_CTL_ADD, fd, &event) != 0) {
-    return std::unexpected{system_failure("watch a descriptor")};
+    return fail_errno("watch a descriptor");
   }
   return {};
 }

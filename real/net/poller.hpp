@@ -32,7 +32,7 @@ class Poller {
   static Result<Poller> make();
 
   /// Watches `fd` for bytes to read and, if `writable`, for room to write.
-  std::expected<void, Failure> add(int fd, Token token, bool writable = false);
+  Result<void> add(int fd, Token token, bool writable = false);
   /// Changes what is watched for. REQUIRES: fd was added.
   void change(int fd, Token token, bool readable, bool writable);
 

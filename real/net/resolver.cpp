@@ -10,7 +10,7 @@ namespace snowflk::real {
 Result<Resolver> Resolver::start(Poller& poller) {
   auto results = std::make_shared<Results>();
   results->ready = Fd{::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
-  if (!results->ready.open()) return std::unexpected{system_failure("make an eventfd")};
+  if (!results->ready.open()) return fail_errno("make an eventfd");
   if (auto added = poller.add(results->ready.get(), {.source = Source::names}); !added) {
     return std::unexpected{added.error()};
   }
@@ -20,9 +20,8 @@ Result<Resolver> Resolver::start(Poller& poller) {
 void Resolver::Results::add(FoundHost host) {
   const std::lock_guard lock{mutex};
   found.push_back(std::move(host));
-  const u64 one = 1;
   // If the counter is full, the write fails, but the descriptor is readable all the same.
-  [[maybe_unused]] const auto wrote = ::write(ready.get(), &one, sizeof one);
+  ::eventfd_write(ready.get(), 1);
 }
 
 void Resolver::ask(NodeId member, const Address& address) {
@@ -34,16 +33,15 @@ void Resolver::ask(NodeId member, const Address& address) {
       results->add({.member = member, .endpoints = Endpoint::find(address)});
     }}.detach();
   } catch (const std::system_error& error) {
-    results_->add({.member = member,
-                   .endpoints = std::unexpected{Failure{"cannot start a thread to find " +
-                                                        address.host + ": " + error.what()}}});
+    const std::string why = "cannot start a thread to find " + address.host + ": " + error.what();
+    results_->add({.member = member, .endpoints = fail(why)});
   }
 }
 
 std::vector<FoundHost> Resolver::collect() {
   const std::lock_guard lock{results_->mutex};
-  u64 rings = 0;
-  [[maybe_unused]] const auto got = ::read(results_->ready.get(), &rings, sizeof rings);
+  eventfd_t count = 0;
+  ::eventfd_read(results_->ready.get(), &count);
   return std::exchange(results_->found, {});
 }
 

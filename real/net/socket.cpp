@@ -17,11 +17,12 @@ namespace {
 
 constexpr int kBacklog = 1024;
 
-void send_at_once(int fd) {
-  // We make the batches ourselves, so the kernel must not wait for more bytes.
-  const int on = 1;
-  ::setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
+void set_option(int fd, int level, int option, int value) {
+  ::setsockopt(fd, level, option, &value, sizeof value);
 }
+
+/// We make the batches ourselves, so the kernel must not wait for more bytes.
+void send_at_once(int fd) { set_option(fd, IPPROTO_TCP, TCP_NODELAY, 1); }
 
 std::string name_of_address(const sockaddr_storage& address, socklen_t size) {
   char host[NI_MAXHOST];
@@ -34,6 +35,14 @@ std::string name_of_address(const sockaddr_storage& address, socklen_t size) {
   return (six ? "[" + std::string{host} + "]" : std::string{host}) + ":" + port;
 }
 
+/// `query` is getpeername or getsockname.
+std::string socket_name(int fd, int (*query)(int, sockaddr*, socklen_t*)) {
+  sockaddr_storage address{};
+  socklen_t size = sizeof address;
+  if (query(fd, reinterpret_cast<sockaddr*>(&address), &size) != 0) return "?:0";
+  return name_of_address(address, size);
+}
+
 }  // namespace
 
 Result<std::vector<Endpoint>> Endpoint::find(const Address& address) {
@@ -44,8 +53,7 @@ Result<std::vector<Endpoint>> Endpoint::find(const Address& address) {
   const std::string port = std::to_string(address.port);
   const int error = ::getaddrinfo(address.host.c_str(), port.c_str(), &wish, &found);
   if (error != 0) {
-    return std::unexpected{
-        Failure{"cannot find the host " + address.host + ": " + ::gai_strerror(error)}};
+    return fail("cannot find the host " + address.host + ": " + ::gai_strerror(error));
   }
   std::vector<Endpoint> endpoints;
   for (const addrinfo* each = found; each != nullptr; each = each->ai_next) {
@@ -61,20 +69,9 @@ Result<std::vector<Endpoint>> Endpoint::find(const Address& address) {
 }
 
 Endpoint Endpoint::everywhere(u16 port) {
-  Endpoint endpoint;
-  const Fd six{::socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0)};
-  if (six.open()) {
-    sockaddr_in6 address{};
-    address.sin6_family = AF_INET6;
-    address.sin6_port = htons(port);
-    endpoint.bytes_.assign(reinterpret_cast<const char*>(&address), sizeof address);
-  } else {  // IPv6 is off.
-    sockaddr_in address{};
-    address.sin_family = AF_INET;
-    address.sin_port = htons(port);
-    endpoint.bytes_.assign(reinterpret_cast<const char*>(&address), sizeof address);
-  }
-  endpoint.family_ = six.open() ? AF_INET6 : AF_INET;
+  const bool has_ipv6 = Fd{::socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0)}.open();
+  // A numeric address needs no name service.
+  Endpoint endpoint = find({.host = has_ipv6 ? "::" : "0.0.0.0", .port = port}).value().front();
   endpoint.text_ = endpoint.numbers();
   return endpoint;
 }
@@ -82,12 +79,8 @@ Endpoint Endpoint::everywhere(u16 port) {
 std::expected<Fd, int> Endpoint::listen(bool alone) const {
   Fd fd{::socket(family_, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)};
   if (!fd.open()) return std::unexpected{errno};
-  const int on = 1;
-  ::setsockopt(fd.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
-  const int only_six = alone ? 1 : 0;
-  if (family_ == AF_INET6) {
-    ::setsockopt(fd.get(), IPPROTO_IPV6, IPV6_V6ONLY, &only_six, sizeof only_six);
-  }
+  set_option(fd.get(), SOL_SOCKET, SO_REUSEADDR, 1);
+  if (family_ == AF_INET6) set_option(fd.get(), IPPROTO_IPV6, IPV6_V6ONLY, alone ? 1 : 0);
   const auto* address = reinterpret_cast<const sockaddr*>(bytes_.data());
   if (::bind(fd.get(), address, static_cast<socklen_t>(bytes_.size())) != 0 ||
       ::listen(fd.get(), kBacklog) != 0) {
@@ -98,12 +91,12 @@ std::expected<Fd, int> Endpoint::listen(bool alone) const {
 
 Result<Fd> Endpoint::dial() const {
   Fd fd{::socket(family_, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)};
-  if (!fd.open()) return std::unexpected{system_failure("make a socket")};
+  if (!fd.open()) return fail_errno("make a socket");
   send_at_once(fd.get());
   const auto* address = reinterpret_cast<const sockaddr*>(bytes_.data());
   if (::connect(fd.get(), address, static_cast<socklen_t>(bytes_.size())) != 0 &&
       errno != EINPROGRESS) {
-    return std::unexpected{system_failure("connect to " + text_)};
+    return fail_errno("connect to " + text_);
   }
   return fd;
 }
@@ -138,29 +131,29 @@ std::optional<Fd> accept_one(int listener, int& error) {
   return fd;
 }
 
-void keep_unsent_few(int fd) {
-  const int bytes = 128 << 10;
-  ::setsockopt(fd, IPPROTO_TCP, TCP_NOTSENT_LOWAT, &bytes, sizeof bytes);
-}
+void keep_unsent_few(int fd) { set_option(fd, IPPROTO_TCP, TCP_NOTSENT_LOWAT, 128 << 10); }
 
 void keep_alive(int fd) {
-  const auto set = [fd](int level, int option, int value) {
-    ::setsockopt(fd, level, option, &value, sizeof value);
-  };
-  set(SOL_SOCKET, SO_KEEPALIVE, 1);
-  set(IPPROTO_TCP, TCP_KEEPIDLE, 60);   // seconds of silence before the first probe
-  set(IPPROTO_TCP, TCP_KEEPINTVL, 20);  // seconds between two probes
-  set(IPPROTO_TCP, TCP_KEEPCNT, 3);     // probes without an answer
+  set_option(fd, SOL_SOCKET, SO_KEEPALIVE, 1);
+  set_option(fd, IPPROTO_TCP, TCP_KEEPIDLE, 60);   // seconds of silence before the first probe
+  set_option(fd, IPPROTO_TCP, TCP_KEEPINTVL, 20);  // seconds between two probes
+  set_option(fd, IPPROTO_TCP, TCP_KEEPCNT, 3);     // probes without an answer
+}
+
+int connect_error(int fd) {
+  int error = 0;
+  socklen_t size = sizeof error;
+  return ::getsockopt(fd, SOL_SOCKET, SO_ERROR, &error, &size) == 0 ? error : errno;
 }
 
 Result<void> wait_for(int fd, short events, Instant end) {
   for (;;) {
     const Duration left = end - monotonic_now();
-    if (left <= Duration{0}) return std::unexpected{Failure{"no answer in time"}};
+    if (left <= Duration{0}) return fail("no answer in time");
     pollfd state{.fd = fd, .events = events, .revents = 0};
     const int ready = ::poll(&state, 1, static_cast<int>(left.value / 1'000'000) + 1);
     if (ready > 0) return {};
-    if (ready < 0 && errno != EINTR) return std::unexpected{system_failure("wait")};
+    if (ready < 0 && errno != EINTR) return fail_errno("wait");
   }
 }
 
@@ -172,7 +165,7 @@ Result<void> send_all(int fd, Bytes bytes, Instant end) {
     } else if (errno == EAGAIN) {
       if (auto room = wait_for(fd, POLLOUT, end); !room) return room;
     } else if (errno != EINTR) {
-      return std::unexpected{system_failure("send")};
+      return fail_errno("send");
     }
   }
   return {};
@@ -183,22 +176,12 @@ Result<Bytes> receive_some(int fd, std::span<std::byte> buffer, Instant end) {
     if (auto came = wait_for(fd, POLLIN, end); !came) return std::unexpected{came.error()};
     const ssize_t got = ::recv(fd, buffer.data(), buffer.size(), 0);
     if (got >= 0) return buffer.first(static_cast<std::size_t>(got));
-    if (errno != EAGAIN && errno != EINTR) return std::unexpected{system_failure("receive")};
+    if (errno != EAGAIN && errno != EINTR) return fail_errno("receive");
   }
 }
 
-std::string remote_name(int fd) {
-  sockaddr_storage address{};
-  socklen_t size = sizeof address;
-  if (::getpeername(fd, reinterpret_cast<sockaddr*>(&address), &size) != 0) return "?:0";
-  return name_of_address(address, size);
-}
+std::string remote_name(int fd) { return socket_name(fd, ::getpeername); }
 
-std::string local_name(int fd) {
-  sockaddr_storage address{};
-  socklen_t size = sizeof address;
-  if (::getsockname(fd, reinterpret_cast<sockaddr*>(&address), &size) != 0) return "?:0";
-  return name_of_address(address, size);
-}
+std::string local_name(int fd) { return socket_name(fd, ::getsockname); }
 
 }  // namespace snowflk::real

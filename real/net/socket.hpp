@@ -50,6 +50,9 @@ void keep_unsent_few(int fd);
 /// the other machine has vanished.
 void keep_alive(int fd);
 
+/// The result of a non-blocking connect: 0, or an errno.
+int connect_error(int fd);
+
 /// Blocks until `fd` has one of poll's `events`, at most until `end`.
 Result<void> wait_for(int fd, short events, Instant end);
 /// Blocks until all is sent, at most until `end`.

@@ -137,13 +137,6 @@ std::string Stream::why_closed() const {
 
 void Stream::want_input(bool wanted) { watch(wanted, watches_output_); }
 
-int Stream::connect_error() const {
-  int error = 0;
-  socklen_t size = sizeof error;
-  if (::getsockopt(fd_.get(), SOL_SOCKET, SO_ERROR, &error, &size) != 0) return errno;
-  return error;
-}
-
 void Stream::watch(bool readable, bool writable) {
   if (readable == watches_input_ && writable == watches_output_) return;
   poller_->change(fd_.get(), token_, readable, writable);

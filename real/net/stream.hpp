@@ -73,8 +73,6 @@ class Stream {
   /// The number of bytes sent so far.
   [[nodiscard]] u64 sent() const { return sent_; }
   [[nodiscard]] u64 received() const { return received_; }
-  /// The result of the connect: 0, or an errno.
-  [[nodiscard]] int connect_error() const;
   [[nodiscard]] int fd() const { return fd_.get(); }
 
   ByteQueue input;

@@ -15,7 +15,7 @@ constexpr std::size_t kSessionsMax = 512;
 static_assert(kSessionsMax * raft::kMembersMax <= kShippedBounds.sessions_max);
 constexpr u16 kFirstLocalPort = 17001;  // below those that the kernel gives to connections
 
-void require(const std::expected<void, real::Failure>& done) {
+void require(const real::Result<void>& done) {
   if (!done) throw std::invalid_argument{done.error().text};
 }
 

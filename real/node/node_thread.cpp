@@ -16,8 +16,7 @@ namespace {
 constexpr std::string_view kStoppedText = "the node has stopped";
 constexpr std::string_view kBootstrapAdvice =
     "; a node of a new cluster is started with bootstrap, once. If its cluster runs already, or "
-    "its "
-    "disk was lost, give it join";
+    "its disk was lost, give it join";
 
 snowflk::NodeStatus status_for_user(const Server& server, NodeId self) {
   const NodeStatus node = server.status();
@@ -171,7 +170,7 @@ std::string NodeThread::serve() {
                                               .watcher = nullptr,
                                               .resident = this});
   if (!server) return server.error().text;
-  const ServerEnd end = (*server)->run();
+  const node::Halt end = (*server)->run();
   snowflk::NodeStatus status = status_for_user(**server, config_.options.self);
   const std::lock_guard lock{mutex_};
   last_status_ = std::move(status);

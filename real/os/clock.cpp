@@ -4,8 +4,10 @@
 #include <time.h>
 
 #include <array>
+#include <chrono>
 #include <cstdlib>
 #include <ctime>
+#include <thread>
 
 namespace snowflk::real {
 namespace {
@@ -31,6 +33,8 @@ WallTime wall_now() {
 }
 
 node::Now now() { return node::Now{.monotonic = monotonic_now(), .wall = wall_now()}; }
+
+void sleep_for(Duration span) { std::this_thread::sleep_for(std::chrono::nanoseconds{span.value}); }
 
 std::string utc_text(i64 time) {
   std::tm parts{};

@@ -10,6 +10,7 @@ namespace snowflk::real {
 Instant monotonic_now();
 WallTime wall_now();
 node::Now now();
+void sleep_for(Duration span);
 
 /// 64 unpredictable bits from the kernel. Ends the process if there are none.
 u64 entropy();

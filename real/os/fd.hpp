@@ -22,14 +22,23 @@ struct Failure {
 template <class T>
 using Result = std::expected<T, Failure>;
 
+/// The error of a Result.
+inline std::unexpected<Failure> fail(std::string text, bool lasting = false) {
+  return std::unexpected{Failure{.text = std::move(text), .lasting = lasting}};
+}
+
 inline std::unexpected<Failure> lasting_failure(std::string text) {
-  return std::unexpected{Failure{.text = std::move(text), .lasting = true}};
+  return fail(std::move(text), true);
 }
 
 /// "cannot WHAT: ", and the system's text for `error`.
 inline Failure system_failure(std::string_view what, int error = errno) {
   return {.text = "cannot " + std::string{what} + ": " + std::generic_category().message(error),
           .error = error};
+}
+
+inline std::unexpected<Failure> fail_errno(std::string_view what, int error = errno) {
+  return std::unexpected{system_failure(what, error)};
 }
 
 /// Closes what it holds. Holds nothing when negative.
@@ -50,8 +59,7 @@ class Fd {
 
   [[nodiscard]] int get() const { return fd_; }
   [[nodiscard]] bool open() const { return fd_ >= 0; }
-  void reset() { Fd{}.swap(*this); }
-  void swap(Fd& other) noexcept { std::swap(fd_, other.fd_); }
+  void reset() { *this = Fd{}; }
 
  private:
   int fd_ = -1;

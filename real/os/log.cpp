@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <atomic>
-#include <chrono>
 #include <memory>
 #include <mutex>
 #include <string>
@@ -17,38 +16,14 @@
 namespace snowflk::real {
 namespace {
 
-spdlog::level::level_enum level_of(LogLevel level) {
-  switch (level) {
-    case LogLevel::trace: return spdlog::level::trace;
-    case LogLevel::debug: return spdlog::level::debug;
-    case LogLevel::info: return spdlog::level::info;
-    case LogLevel::warn: return spdlog::level::warn;
-    case LogLevel::error: break;
-  }
-  return spdlog::level::err;
-}
-
 constexpr std::array<std::string_view, 5> kLevelNames{"trace", "debug", "info", "warn", "error"};
+
+// LogLevel numbers its levels as spdlog does.
+static_assert(spdlog::level::trace == 0 && spdlog::level::err == kLevelNames.size() - 1);
+auto level_of(LogLevel level) { return static_cast<spdlog::level::level_enum>(level); }
 
 // NOLINTNEXTLINE(*-avoid-non-const-global-variables): each thread has its own.
 thread_local const ThreadLog* thread_log = nullptr;
-
-class JsonFormatter final : public spdlog::formatter {
- public:
-  explicit JsonFormatter(NodeId self) : self_(self) {}
-
-  void format(const spdlog::details::log_msg& said, spdlog::memory_buf_t& out) override {
-    static_assert(spdlog::level::trace == 0 && spdlog::level::err == kLevelNames.size() - 1);
-    const auto level = static_cast<LogLevel>(std::min(said.level, spdlog::level::err));
-    out.append(json_log_line(level, self_, {said.payload.data(), said.payload.size()}) + "\n");
-  }
-  [[nodiscard]] std::unique_ptr<formatter> clone() const override {
-    return std::make_unique<JsonFormatter>(self_);
-  }
-
- private:
-  NodeId self_;
-};
 
 std::atomic<u64>& count_of_dropped() {
   static std::atomic<u64> count = 0;
@@ -57,7 +32,8 @@ std::atomic<u64>& count_of_dropped() {
 
 class DroppingSink final : public spdlog::sinks::base_sink<std::mutex> {
  public:
-  explicit DroppingSink(std::function<bool(std::string_view)> write) : write_(std::move(write)) {}
+  DroppingSink(NodeId self, bool as_json, std::function<bool(std::string_view)> write)
+      : self_(self), as_json_(as_json), write_(std::move(write)) {}
 
  protected:
   void sink_it_(const spdlog::details::log_msg& said) override {
@@ -65,15 +41,24 @@ class DroppingSink final : public spdlog::sinks::base_sink<std::mutex> {
     if (untold_ != 0) {
       const std::string gap =
           fmt::format("{} lines were dropped here, because nobody read the log in time", untold_);
-      formatter_->format({said.logger_name, spdlog::level::warn, gap}, text);
+      append_line({said.logger_name, spdlog::level::warn, gap}, text);
     }
-    formatter_->format(said, text);
+    append_line(said, text);
     untold_ = write_({text.data(), text.size()}) ? 0 : untold_ + 1;
     if (untold_ != 0) count_of_dropped() += 1;
   }
   void flush_() override {}
 
  private:
+  void append_line(const spdlog::details::log_msg& message, spdlog::memory_buf_t& out) {
+    if (!as_json_) return formatter_->format(message, out);
+    const auto level = static_cast<LogLevel>(std::min(message.level, spdlog::level::err));
+    out.append(json_log_line(level, self_, {message.payload.data(), message.payload.size()}) +
+               "\n");
+  }
+
+  NodeId self_;
+  bool as_json_;
   std::function<bool(std::string_view)> write_;
   u64 untold_ = 0;
 };
@@ -82,8 +67,7 @@ class DroppingSink final : public spdlog::sinks::base_sink<std::mutex> {
 
 std::string json_log_line(LogLevel level, NodeId self, std::string_view message) {
   using nlohmann::json;
-  const auto time =
-      std::chrono::system_clock::now().time_since_epoch() / std::chrono::milliseconds{1};
+  const i64 time = wall_now().value;
   return fmt::format(R"({{"time":"{}.{:03}Z","level":"{}","node":{},"message":{}}})",
                      utc_text(time / 1000), time % 1000, kLevelNames[std::to_underlying(level)],
                      self.value,
@@ -104,10 +88,9 @@ void ThreadLog::write(LogLevel level, std::string_view line) const {
 
 void start_log(std::string_view level, NodeId self, bool as_json,
                std::function<bool(std::string_view)> write) {
-  auto logger = std::make_shared<spdlog::logger>("node " + std::to_string(self.value),
-                                                 std::make_shared<DroppingSink>(std::move(write)));
+  const auto sink = std::make_shared<DroppingSink>(self, as_json, std::move(write));
+  auto logger = std::make_shared<spdlog::logger>("node " + std::to_string(self.value), sink);
   logger->set_pattern("%Y-%m-%dT%H:%M:%S.%e %n %l: %v");
-  if (as_json) logger->set_formatter(std::make_unique<JsonFormatter>(self));
   logger->set_level(spdlog::level::from_str(std::string{level}));
   spdlog::set_default_logger(std::move(logger));
 }

@@ -38,14 +38,14 @@ std::string text_of(ProcessEnd end) {
   return "with exit code " + std::to_string(end.exit_code);
 }
 
-Result<Process> Process::start(const std::vector<std::string>& words, const std::string& log,
+Result<Process> Process::start(std::vector<std::string> words, const std::string& log,
                                const ProcessSettings& settings) {
   constexpr int kAppends = O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC;
   const Fd file{::open(log.c_str(), kAppends, 0600)};
-  if (!file.open()) return std::unexpected{system_failure("open " + log)};
+  if (!file.open()) return fail_errno("open " + log);
   const std::string& errors = settings.errors.empty() ? log : settings.errors;
   const Fd error_file{::open(errors.c_str(), kAppends, 0600)};
-  if (!error_file.open()) return std::unexpected{system_failure("open " + errors)};
+  if (!error_file.open()) return fail_errno("open " + errors);
   std::string variable = settings.variable;
   const std::string name = variable.substr(0, variable.find('=')) + "=";
   std::vector<char*> variables;
@@ -54,10 +54,8 @@ Result<Process> Process::start(const std::vector<std::string>& words, const std:
   }
   if (!variable.empty()) variables.push_back(variable.data());
   variables.push_back(nullptr);
-  std::vector<std::string> copies = words;
   std::vector<char*> pointers;
-  pointers.reserve(copies.size() + 1);
-  for (auto& word : copies) pointers.push_back(word.data());
+  for (std::string& word : words) pointers.push_back(word.data());
   pointers.push_back(nullptr);
   const pid_t parent = ::getpid();
   sigset_t all;
@@ -66,7 +64,7 @@ Result<Process> Process::start(const std::vector<std::string>& words, const std:
   ::pthread_sigmask(SIG_SETMASK, &all, &before);
   const pid_t id = ::fork();
   if (id != 0) ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
-  if (id < 0) return std::unexpected{system_failure("start a process")};
+  if (id < 0) return fail_errno("start a process");
   if (id == 0) become(pointers.data(), variables.data(), file.get(), error_file.get(), parent);
   return Process{id};
 }
@@ -82,8 +80,7 @@ Process& Process::operator=(Process&& other) noexcept {
 Process::~Process() {
   if (id_ == 0 || end_) return;
   ::kill(id_, SIGKILL);
-  int status = 0;
-  while (::waitpid(id_, &status, 0) < 0 && errno == EINTR) {
+  while (::waitpid(id_, nullptr, 0) < 0 && errno == EINTR) {
   }
 }
 

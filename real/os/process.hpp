@@ -29,7 +29,7 @@ class Process {
  public:
   /// Starts `words`, the program's path first, in a process group of its own. Its standard output
   /// and error are appended to `log`. When the thread that started it ends, the kernel kills it.
-  static Result<Process> start(const std::vector<std::string>& words, const std::string& log,
+  static Result<Process> start(std::vector<std::string> words, const std::string& log,
                                const ProcessSettings& settings = {});
 
   Process(Process&& other) noexcept;

@@ -37,7 +37,7 @@ Result<void> start_thread(std::thread& thread, Work work) {
   try {
     thread = std::thread{std::move(work)};
   } catch (const std::system_error& error) {
-    return std::unexpected{system_failure("start a thread", error.code().value())};
+    return fail_errno("start a thread", error.code().value());
   }
   return {};
 }

@@ -117,12 +117,9 @@ Instant Links::deadline() const {
 bool Links::settle(Instant now) {
   ending_.clear();
   for (auto& [number, link] : links_) {
-    if (link.state == LinkState::connecting) {
-      if (!link.ending.empty()) ending_.push_back(number);
-      continue;
-    }
+    const bool is_connected = link.state != LinkState::connecting;
     // Frames from before the end are still sent: the other end may log why.
-    if (link.flush() == Stream::Health::closed) end(link, link.stream.why_closed());
+    if (is_connected && link.flush() == Stream::Health::closed) end(link, link.stream.why_closed());
     if (!link.ending.empty()) ending_.push_back(number);
   }
   bool stepped = false;

@@ -58,10 +58,8 @@ void Links::refuse_tls(Link& link, std::string_view why) {
 }
 
 void Links::on_connected(Link& link) {
-  if (const int error = link.stream.connect_error(); error != 0) {
-    end(link, std::generic_category().message(error));
-    return;
-  }
+  const int error = connect_error(link.stream.fd());
+  if (error != 0) return end(link, std::generic_category().message(error));
   link.state = LinkState::greeting;
   const bool tries_plain = std::exchange(find_peer(link.peer)->tries_plain, false);
   if (config_.tls_peers != TlsMode::off && !tries_plain) link.stream.start_tls(*secrets_.tls);

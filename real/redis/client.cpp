@@ -7,13 +7,11 @@
 namespace snowflk::real {
 
 node::RequestId Client::enter_line(bool muted, Weight weight, u64* reply_size, Instant now) {
-  line_.push_back(Place{.answered = false,
-                        .muted = muted,
-                        .kind = waiting_kind,
-                        .weight = weight,
-                        .reply_size = reply_size,
-                        .begun = now,
-                        .resp = {}});
+  line_.push_back({.muted = muted,
+                   .kind = waiting_kind,
+                   .weight = weight,
+                   .reply_size = reply_size,
+                   .begun = now});
   weight_.request_bytes += weight.request_bytes;
   weight_.reply_bytes += weight.reply_bytes;
   weight_.predicted_bytes += weight.predicted_bytes;
@@ -34,7 +32,8 @@ void Client::answer(node::RequestId request, Bytes resp) {
   weight_.request_bytes -= place.weight.request_bytes;
   weight_.reply_bytes -= place.weight.reply_bytes;
   weight_.predicted_bytes -= place.weight.predicted_bytes;
-  learn(place.kind, resp.size());
+  u64& expected = expected_[static_cast<std::size_t>(place.kind)];
+  expected = std::max<u64>({resp.size(), expected / 2, kExpectedBytesMin});
   if (place.reply_size != nullptr) *place.reply_size = resp.size();
   if (request.value == first_request_) {
     if (!place.muted) stream.output.append(resp);
@@ -46,22 +45,13 @@ void Client::answer(node::RequestId request, Bytes resp) {
   }
 }
 
-void Client::learn(RequestKind kind, u64 reply_bytes) {
-  u64& expected = expected_[static_cast<std::size_t>(kind)];
-  expected = std::max({reply_bytes, expected / 2, kExpectedBytesMin});
-}
-
 void Client::answer_in_turn(Bytes resp, bool muted) {
   if (unanswered() == 0) {
     if (!muted) stream.output.append(resp);
     return;
   }
   if (muted) resp = {};
-  line_.push_back(Place{.answered = true,
-                        .muted = muted,
-                        .kind = RequestKind::read,
-                        .weight = {},
-                        .resp = {resp.begin(), resp.end()}});
+  line_.push_back({.answered = true, .muted = muted, .resp = {resp.begin(), resp.end()}});
   bytes_in_line_ += resp.size();
 }
 

@@ -28,6 +28,14 @@ struct Weight {
   u64 predicted_bytes = 0;  // the part of reply_bytes that is more than a precaution
 };
 
+/// The memory of one client, or of all clients, in bytes.
+struct MemoryUse {
+  u64 input = 0;      // received and not yet parsed
+  u64 unsent = 0;     // replies that have not been read
+  u64 promised = 0;   // reserved for pending replies
+  u64 predicted = 0;  // see Weight
+};
+
 class Client {
  public:
   static constexpr u64 kExpectedBytesMin = 4 << 10;
@@ -93,23 +101,19 @@ class Client {
   Instant stranger_since = kNever;
   Instant stalled = kNever;  // The client has read none of its pending replies since then.
   Instant moved;             // when it last read some of a reply, or its last request began
-  u64 input_counted = 0;     // These four are the client's share of the byte totals in Clients.
-  u64 unsent_counted = 0;
-  u64 promised_counted = 0;
-  u64 predicted_counted = 0;
-  std::string ending;  // This is the reason given to end(). It is empty until then.
+  MemoryUse counted;         // its share of the total in Clients
+  std::string ending;        // This is the reason given to end(). It is empty until then.
 
  private:
   struct Place {
     bool answered = false;
     bool muted = false;
     RequestKind kind = RequestKind::read;
-    Weight weight;
+    Weight weight{};
     u64* reply_size = nullptr;
     Instant begun{};
-    std::vector<std::byte> resp;
+    std::vector<std::byte> resp{};
   };
-  void learn(RequestKind kind, u64 reply_bytes);
   void move_on();
 
   std::vector<Place> line_;

@@ -3,17 +3,16 @@
 #include <array>
 #include <expected>
 
+#include <fmt/format.h>
+
 #include "core/wire/resp_reply.hpp"
+#include "real/os/text.hpp"
 #include "real/redis/connection_commands.hpp"
 
 namespace snowflk::real {
 namespace {
 
 using kv::is_word;
-
-bool is_plain(Bytes name) {
-  return std::ranges::all_of(as_text(name), [](char c) { return c > ' ' && c <= '~'; });
-}
 
 i64 whole_seconds(Duration span) { return span.value / 1'000'000'000; }
 
@@ -22,20 +21,16 @@ std::string_view user_name_of(const Session& session) {
 }
 
 std::string line_of(const Session& session, Instant now) {
-  std::string line = "id=" + std::to_string(session.id);
-  line += " addr=" + session.address + " laddr=" + session.local_address;
-  line += " fd=" + std::to_string(session.fd) + " name=" + session.name;
-  line += " age=" + std::to_string(whole_seconds(now - session.since));
-  line += " idle=" + std::to_string(whole_seconds(now - session.asked));
-  line += " flags=N db=0 sub=" + std::to_string(session.channels.size()) +
-          " psub=" + std::to_string(session.patterns.size());
   const kv::Multi& transaction = session.transaction;
-  line += " ssub=0 multi=" + (transaction.is_open ? std::to_string(transaction.commands) : "-1");
-  line += " cmd=" + std::string{session.last};
-  line += " user=" + std::string{user_name_of(session)} +
-          " redir=-1 resp=" + std::to_string(static_cast<int>(session.protocol));
-  line += " lib-name=" + session.library_name + " lib-ver=" + session.library_version + "\n";
-  return line;
+  return fmt::format(
+      "id={} addr={} laddr={} fd={} name={} age={} idle={} flags=N db=0 sub={} psub={} ssub=0 "
+      "multi={} cmd={} user={} redir=-1 resp={} lib-name={} lib-ver={}\n",
+      session.id, session.address, session.local_address, session.fd, session.name,
+      whole_seconds(now - session.since), whole_seconds(now - session.asked),
+      session.channels.size(), session.patterns.size(),
+      transaction.is_open ? std::to_string(transaction.commands) : "-1", session.last,
+      user_name_of(session), static_cast<int>(session.protocol), session.library_name,
+      session.library_version);
 }
 
 /// LIST [TYPE type] [ID id …]: one of the two, or neither.
@@ -65,10 +60,7 @@ void list(Call& call) {
 }
 
 void set_name(Call& call) {
-  if (!is_plain(call.args[2])) {
-    return answer_error(call,
-                        "ERR Client names cannot contain spaces, newlines or special characters.");
-  }
+  if (!is_graphic(as_text(call.args[2]))) return answer_error(call, kBadClientNameText);
   call.session.name = as_text(call.args[2]);
   answer_ok(call);
 }
@@ -76,10 +68,9 @@ void set_name(Call& call) {
 void set_info(Call& call) {
   const bool name = is_word(call.args[2], "lib-name");
   if (!name && !is_word(call.args[2], "lib-ver")) {
-    return answer_error(call,
-                        "ERR Unrecognized option '" + std::string{as_text(call.args[2])} + "'");
+    return answer_error(call, fmt::format("ERR Unrecognized option '{}'", as_text(call.args[2])));
   }
-  if (!is_plain(call.args[3])) {
+  if (!is_graphic(as_text(call.args[3]))) {
     return answer_error(call, std::string{"ERR "} + (name ? "lib-name" : "lib-ver") +
                                   " cannot contain spaces, newlines or special characters.");
   }
@@ -87,11 +78,10 @@ void set_info(Call& call) {
   answer_ok(call);
 }
 
-void set_switch(Call& call, bool& setting) {
-  const bool on = is_word(call.args[2], "on");
-  if (!on && !is_word(call.args[2], "off")) return answer_error(call, kv::syntax_error().text);
-  setting = on;
-  answer_ok(call);
+/// NO-EVICT and NO-TOUCH are accepted, and have no effect.
+void accept_switch(Call& call) {
+  if (is_word(call.args[2], "on") || is_word(call.args[2], "off")) return answer_ok(call);
+  answer_error(call, kv::syntax_error().text);
 }
 
 /// OFF and SKIP get no reply themselves.
@@ -109,21 +99,17 @@ void set_replies(Call& call) {
   }
 }
 
+void refuse_caching(Call& call) { answer_error(call, "ERR client-side caching is not supported"); }
+
 /// The server sends no invalidation messages. Some clients ask for them as they connect, and give
 /// up if that fails. ON OPTIN tracks only what CLIENT CACHING YES announces, and that is refused:
 /// so the answer is OK, and no client caches anything.
 void set_tracking(Call& call) {
   if (call.args.size() < 3) return answer_wrong_arity(call, "tracking");
-  const bool on = is_word(call.args[2], "on");
-  const bool off = is_word(call.args[2], "off");
-  if (!on && !off) return answer_error(call, kv::syntax_error().text);
-  if (on && (call.args.size() != 4 || !is_word(call.args[3], "optin"))) {
-    return answer_error(call, "ERR client-side caching is not supported");
-  }
-  answer_ok(call);
+  const bool opts_in = call.args.size() == 4 && is_word(call.args[3], "optin");
+  if (is_word(call.args[2], "on") && !opts_in) return refuse_caching(call);
+  accept_switch(call);
 }
-
-void set_caching(Call& call) { answer_error(call, "ERR client-side caching is not supported"); }
 
 /// Whether the property `name` of `session` has the value `wanted`. An error if there is no such
 /// property, or it cannot have such a value.
@@ -203,6 +189,12 @@ void kill(Call& call) {
   wire::append_integer(call.out, static_cast<i64>(found.size()));
 }
 
+void answer_id(Call& call) { wire::append_integer(call.out, static_cast<i64>(call.session.id)); }
+
+void answer_info(Call& call) {
+  wire::append_bulk(call.out, line_of(call.session, call.server.now.monotonic));
+}
+
 void answer_name(Call& call) {
   if (call.session.name.empty()) return wire::append_null(call.out, call.session.protocol);
   wire::append_bulk(call.out, call.session.name);
@@ -232,20 +224,15 @@ struct Subcommand {
   void (*carry_out)(Call&);
 };
 constexpr std::array kSubcommands{
-    Subcommand{"caching", 3, set_caching},
+    Subcommand{"caching", 3, refuse_caching},
     Subcommand{"getname", 2, answer_name},
     Subcommand{"help", 2, [](Call& call) { answer_lines(call, kClientHelp); }},
-    Subcommand{
-        "id", 2,
-        [](Call& call) { wire::append_integer(call.out, static_cast<i64>(call.session.id)); }},
-    Subcommand{"info", 2,
-               [](Call& call) {
-                 wire::append_bulk(call.out, line_of(call.session, call.server.now.monotonic));
-               }},
+    Subcommand{"id", 2, answer_id},
+    Subcommand{"info", 2, answer_info},
     Subcommand{"kill", 0, kill},
     Subcommand{"list", 0, list},
-    Subcommand{"no-evict", 3, [](Call& call) { set_switch(call, call.session.no_evict); }},
-    Subcommand{"no-touch", 3, [](Call& call) { set_switch(call, call.session.no_touch); }},
+    Subcommand{"no-evict", 3, accept_switch},
+    Subcommand{"no-touch", 3, accept_switch},
     Subcommand{"reply", 3, set_replies},
     Subcommand{"setinfo", 4, set_info},
     Subcommand{"setname", 3, set_name},

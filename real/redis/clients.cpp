@@ -3,8 +3,6 @@
 #include <sys/socket.h>
 
 #include <algorithm>
-#include <array>
-#include <cstdio>
 #include <utility>
 
 #include "core/base/assert.hpp"
@@ -31,11 +29,7 @@ constexpr Duration kBacklogPatience = seconds(1);
 
 /// 40 digits of hexadecimal.
 std::string random_id() {
-  std::array<char, 49> text{};
-  std::snprintf(
-      text.data(), text.size(), "%016llx%016llx%016llx", static_cast<unsigned long long>(entropy()),
-      static_cast<unsigned long long>(entropy()), static_cast<unsigned long long>(entropy()));
-  return std::string{text.data()}.substr(0, 40);
+  return fmt::format("{:016x}{:016x}{:08x}", entropy(), entropy(), entropy() >> 32);
 }
 
 }  // namespace
@@ -164,7 +158,7 @@ void Clients::close(u64 id, Instant now) {
         LogLevel::info, now, client.ending,
         fmt::format("client {} ({}) is cut off: {}", id, client.session.address, client.ending));
   }
-  count_out(client);
+  set_memory_use(client, {});
   strangers_.erase({client.stranger_since, id});
   handshakes_.erase(id);
   polling_.erase(id);

@@ -112,7 +112,7 @@ class Clients {
   bool waits_for_memory(Client& client, const kv::CommandSpec& spec, std::span<const Bytes> args);
   void measure_rate(Instant now);
   void count(Client& client);
-  void count_out(const Client& client);
+  void set_memory_use(Client& client, const MemoryUse& use);
   [[nodiscard]] bool is_half_full() const;
   [[nodiscard]] bool is_crowded() const;
   [[nodiscard]] bool is_overfull() const;
@@ -148,10 +148,7 @@ class Clients {
   Counters counters_;
   Instant measured_at_{0};
   u64 measured_commands_ = 0;
-  u64 input_bytes_ = 0;      // of all clients: received and not yet parsed
-  u64 unsent_bytes_ = 0;     // of all clients: replies that they have not read
-  u64 promised_bytes_ = 0;   // of all clients: reserved for replies to come
-  u64 predicted_bytes_ = 0;  // of all clients: see Weight
+  MemoryUse memory_;  // of all clients
   std::vector<u64> crowded_out_;
   u64 rank_base_ = 0;       // grows, so that a large request is not overtaken forever
   u64 submitted_ = 0;       // requests that have gone to the core

@@ -197,10 +197,10 @@ void Clients::submit(Client& client, RequestKind kind, Bytes command, bool muted
   client.waiting_kind = kind;
   const auto request = client.enter_line(muted, weight, predicted.last_reply, now);
   const u64 promised = weight.request_bytes + weight.reply_bytes;
-  promised_bytes_ += promised;
-  client.promised_counted += promised;
-  predicted_bytes_ += weight.predicted_bytes;
-  client.predicted_counted += weight.predicted_bytes;
+  memory_.promised += promised;
+  client.counted.promised += promised;
+  memory_.predicted += weight.predicted_bytes;
+  client.counted.predicted += weight.predicted_bytes;
   const bool more_follow =
       client.stream.input.size() > client.parser.consumed() || client.session.id != turn_.back();
   target_.step(node::ClientRequest{.client = node::ClientId{client.session.id},

@@ -28,8 +28,8 @@ constexpr u64 kLongReplyBytes = 4 * Client::kExpectedBytesMin;
 constexpr u64 kPredictionInterval = 31;  // a prime, to avoid the period of a pipeline
 constexpr u64 kPredictionsAfterLongReply = 1 << 16;
 
-u64 answers_of(const Client& client) { return client.unsent_counted; }
-u64 all_of(const Client& client) { return client.input_counted + client.unsent_counted; }
+u64 answers_of(const Client& client) { return client.counted.unsent; }
+u64 all_of(const Client& client) { return client.counted.input + client.counted.unsent; }
 
 }  // namespace
 
@@ -87,7 +87,7 @@ u64 Clients::demand_of(const Client& client, const kv::CommandSpec& spec,
 /// Queues `client`, unless the request keeps it within its share. REQUIRES: is_crowded().
 bool Clients::waits_for_memory(Client& client, const kv::CommandSpec& spec,
                                std::span<const Bytes> args) {
-  const u64 held = client.unsent() + client.promised_counted;
+  const u64 held = client.unsent() + client.counted.promised;
   if (client.demand == 0) {
     client.demand = demand_of(client, spec, args);
     client.rank = rank_base_ + held + client.demand;
@@ -102,44 +102,38 @@ bool Clients::waits_for_memory(Client& client, const kv::CommandSpec& spec,
 
 /// Updates the sums with what `client` uses now.
 void Clients::count(Client& client) {
-  const auto move = [](u64& sum, u64& counted, u64 now) {
-    SNOWFLK_ASSERT(sum >= counted);
-    sum += now - counted;
-    counted = now;
-  };
   const kv::Multi& queued = client.session.transaction;
   const bool shakes_hands = client.stream.tls() != nullptr && !client.session.has_tls;
   const u64 words = client.stream.input.empty() ? 0 : client.parser.held_bytes();
-  move(input_bytes_, client.input_counted,
-       client.stream.input.size() + words + (shakes_hands ? kHandshakeBytes : 0) +
-           queued.encoder.bytes() + queued.watched_bytes);
-  move(unsent_bytes_, client.unsent_counted, client.unsent());
+  const u64 input = client.stream.input.size() + words + (shakes_hands ? kHandshakeBytes : 0);
   const Weight waiting = client.waiting_weight();
-  move(promised_bytes_, client.promised_counted, waiting.request_bytes + waiting.reply_bytes);
-  move(predicted_bytes_, client.predicted_counted, waiting.predicted_bytes);
+  set_memory_use(client, {.input = input + queued.encoder.bytes() + queued.watched_bytes,
+                          .unsent = client.unsent(),
+                          .promised = waiting.request_bytes + waiting.reply_bytes,
+                          .predicted = waiting.predicted_bytes});
 }
 
-void Clients::count_out(const Client& client) {
-  SNOWFLK_ASSERT(input_bytes_ >= client.input_counted);
-  SNOWFLK_ASSERT(unsent_bytes_ >= client.unsent_counted);
-  SNOWFLK_ASSERT(promised_bytes_ >= client.promised_counted);
-  input_bytes_ -= client.input_counted;
-  unsent_bytes_ -= client.unsent_counted;
-  promised_bytes_ -= client.promised_counted;
-  predicted_bytes_ -= client.predicted_counted;
+void Clients::set_memory_use(Client& client, const MemoryUse& use) {
+  const MemoryUse old = std::exchange(client.counted, use);
+  SNOWFLK_ASSERT(memory_.input >= old.input && memory_.unsent >= old.unsent);
+  SNOWFLK_ASSERT(memory_.promised >= old.promised && memory_.predicted >= old.predicted);
+  memory_.input += use.input - old.input;
+  memory_.unsent += use.unsent - old.unsent;
+  memory_.promised += use.promised - old.promised;
+  memory_.predicted += use.predicted - old.predicted;
 }
 
 bool Clients::is_half_full() const {
-  return unsent_bytes_ + promised_bytes_ >= config_.limits.client_bytes_max / 2;
+  return memory_.unsent + memory_.promised >= config_.limits.client_bytes_max / 2;
 }
 
 /// The core answers reads in order, so a small one must not find many long replies ahead of it.
 bool Clients::is_crowded() const {
-  return is_half_full() || predicted_bytes_ >= kPredictedBytesMax;
+  return is_half_full() || memory_.predicted >= kPredictedBytesMax;
 }
 
 bool Clients::is_overfull() const {
-  return input_bytes_ + unsent_bytes_ >= 2 * config_.limits.client_bytes_max;
+  return memory_.input + memory_.unsent >= 2 * config_.limits.client_bytes_max;
 }
 
 /// Many replies may come between two calls of make_room(). At twice the bound, a long one
@@ -175,7 +169,7 @@ void Clients::let_in_crowded_out() {
 
 void Clients::make_room(Instant now) {
   const u64 most = config_.limits.client_bytes_max;
-  const u64 held = input_bytes_ + unsent_bytes_;
+  const u64 held = memory_.input + memory_.unsent;
   if (is_overfull()) end_largest(now, Duration{0}, all_of, most);
   if (held < most && !is_crowded()) return;
   if (now >= make_room_at_) {

@@ -5,16 +5,13 @@
 #include <array>
 
 #include "core/wire/limits.hpp"
-#include "core/wire/resp_reply.hpp"
 #include "real/redis/connection_commands.hpp"
 
 namespace snowflk::real {
 namespace {
 
-using Pair = std::pair<std::string, std::string>;
-
-std::vector<Pair> all_settings(const Config& config) {
-  std::vector<Pair> settings{
+ReplyFields all_settings(const Config& config) {
+  ReplyFields settings{
       {"appendonly", "yes"},  // every write is synced
       {"appendfsync", "always"},
       {"bind", config.listen_clients.host},
@@ -34,7 +31,7 @@ std::vector<Pair> all_settings(const Config& config) {
 
 void get(Call& call) {
   if (call.args.size() < 3) return answer_wrong_arity(call, "get");
-  std::vector<Pair> found;
+  ReplyFields found;
   for (auto& setting : all_settings(call.server.config)) {
     for (const Bytes pattern : call.args.subspan(2)) {
       const std::string wanted = lower_case(pattern);
@@ -43,11 +40,7 @@ void get(Call& call) {
       break;
     }
   }
-  wire::append_map(call.out, found.size(), call.session.protocol);
-  for (const auto& [name, value] : found) {
-    wire::append_bulk(call.out, name);
-    wire::append_bulk(call.out, value);
-  }
+  answer_fields(call, found);
 }
 
 constexpr std::array<std::string_view, 5> kConfigHelp{

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 
 #include "core/base/assert.hpp"
 #include "core/kv/command_docs.hpp"
@@ -11,6 +10,7 @@
 #include "core/raft/quorum.hpp"
 #include "core/typed/description.hpp"
 #include "core/wire/resp_reply.hpp"
+#include "real/os/text.hpp"
 #include "real/redis/subscriptions.hpp"
 #include "real/redis/transactions.hpp"
 
@@ -55,9 +55,7 @@ void ping(Call& call) {
     return answer_error(call, "CLUSTERDOWN this node does not count: see INFO raft");
   }
   if (call.session.only_listens()) {
-    wire::append_array(call.out, 2);
-    wire::append_bulk(call.out, "pong");
-    return wire::append_bulk(call.out, call.args.size() == 2 ? as_text(call.args[1]) : "");
+    return answer_strings(call, {"pong", call.args.size() == 2 ? as_text(call.args[1]) : ""});
   }
   if (call.args.size() == 1) return wire::append_simple(call.out, "PONG");
   wire::append_bulk(call.out, call.args[1]);
@@ -89,8 +87,6 @@ void reset(Call& call) {
   session.transaction = {};
   session.channels.clear();
   session.patterns.clear();
-  session.no_evict = false;
-  session.no_touch = false;
   wire::append_simple(call.out, "RESET");
 }
 
@@ -143,10 +139,7 @@ void hello(Call& call) {
           call, "ERR Syntax error in HELLO option '" + std::string{as_text(call.args[i])} + "'");
     }
   }
-  if (name && !std::ranges::all_of(*name, [](char c) { return c > ' ' && c <= '~'; })) {
-    return answer_error(call,
-                        "ERR Client names cannot contain spaces, newlines or special characters.");
-  }
+  if (name && !is_graphic(*name)) return answer_error(call, kBadClientNameText);
   if (!login.empty() && !log_in(call, login)) return;
   if (!call.session.user) return answer_error(call, kHelloNeedsAuth);
   call.session.protocol = protocol;
@@ -155,10 +148,8 @@ void hello(Call& call) {
 }
 
 void tell_time(Call& call) {
-  const i64 milliseconds = call.server.now.wall.value;
-  wire::append_array(call.out, 2);
-  wire::append_bulk(call.out, std::to_string(milliseconds / 1000));
-  wire::append_bulk(call.out, std::to_string(milliseconds % 1000 * 1000));
+  const i64 ms = call.server.now.wall.value;
+  answer_strings(call, {std::to_string(ms / 1000), std::to_string(ms % 1000 * 1000)});
 }
 
 /// The reply has the form of Redis' own.
@@ -175,11 +166,8 @@ void role(Call& call) {
                        static_cast<std::size_t>(std::ranges::count_if(node.members, is_other)));
     for (const auto& member : node.members) {
       if (!is_other(member)) continue;
-      wire::append_array(out, 3);
       const Address address = clients_reach(call.server, member.id);
-      wire::append_bulk(out, address.host);
-      wire::append_bulk(out, std::to_string(address.port));
-      wire::append_bulk(out, std::to_string(offset));
+      answer_strings(call, {address.host, std::to_string(address.port), std::to_string(offset)});
     }
     return;
   }
@@ -347,13 +335,20 @@ void answer_lines(Call& call, std::span<const std::string_view> lines) {
   for (const auto line : lines) wire::append_simple(call.out, line);
 }
 
-std::optional<i64> integer_of(Bytes bytes) {
-  const std::string_view text = as_text(bytes);
-  i64 value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (text.empty() || error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
-  return value;
+void answer_strings(Call& call, std::initializer_list<std::string_view> strings) {
+  wire::append_array(call.out, strings.size());
+  for (const std::string_view text : strings) wire::append_bulk(call.out, text);
 }
+
+void answer_fields(Call& call, const ReplyFields& fields) {
+  wire::append_map(call.out, fields.size(), call.session.protocol);
+  for (const auto& [name, value] : fields) {
+    wire::append_bulk(call.out, name);
+    wire::append_bulk(call.out, value);
+  }
+}
+
+std::optional<i64> integer_of(Bytes bytes) { return parse_int<i64>(as_text(bytes)); }
 
 std::string lower_case(Bytes bytes) {
   std::string text{as_text(bytes)};

@@ -6,9 +6,11 @@
 // in the core's table of commands, and were checked before a call comes here.
 #pragma once
 
+#include <initializer_list>
 #include <optional>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "core/kv/command_table.hpp"
@@ -18,6 +20,9 @@ namespace snowflk::real {
 
 /// The version of Redis whose protocol we speak. INFO also has our own version.
 inline constexpr std::string_view kRedisVersion = "7.2.0";
+
+inline constexpr std::string_view kBadClientNameText =
+    "ERR Client names cannot contain spaces, newlines or special characters.";
 
 /// One call of a command.
 struct Call {
@@ -50,9 +55,6 @@ void carry_out_config(Call& call);
 void carry_out_info(Call& call);
 void carry_out_sentinel(Call& call);
 
-/// The text of INFO: the sections that `wanted` names, in lower case; all if it is empty.
-std::string info_text(const ServerView& server, std::span<const std::string> wanted);
-
 /// The address of member `id` for clients. If only that for peers is known: its host, and port 0.
 Address clients_reach(const ServerView& server, NodeId id);
 
@@ -62,6 +64,10 @@ void answer_error(Call& call, std::string_view text);
 /// "ERR wrong number of arguments for 'client|id' command".
 void answer_wrong_arity(Call& call, std::string_view subcommand);
 void answer_lines(Call& call, std::span<const std::string_view> lines);
+/// An array of bulk strings.
+void answer_strings(Call& call, std::initializer_list<std::string_view> strings);
+using ReplyFields = std::vector<std::pair<std::string, std::string>>;
+void answer_fields(Call& call, const ReplyFields& fields);
 /// The whole number that `bytes` spell, if they do.
 std::optional<i64> integer_of(Bytes bytes);
 std::string lower_case(Bytes bytes);

@@ -6,9 +6,10 @@
 
 #include <algorithm>
 #include <array>
-#include <cstdio>
 #include <filesystem>
 #include <fstream>
+
+#include <fmt/format.h>
 
 #include "core/kv/service.hpp"
 #include "core/typed/description.hpp"
@@ -36,10 +37,8 @@ std::string executable() {
 }
 
 u64 resident_bytes() {
-  std::ifstream file{"/proc/self/statm"};
-  u64 total = 0;
   u64 resident = 0;
-  file >> total >> resident;
+  std::ifstream{"/proc/self/statm"} >> resident >> resident;  // the second field
   return resident * static_cast<u64>(::sysconf(_SC_PAGESIZE));
 }
 
@@ -135,9 +134,8 @@ std::string follower_line(const ServerView& server, const FollowerStatus& follow
   const i64 silent = (server.now.monotonic - follower.last_heard).value / 1'000'000'000;
   const i64 behind =
       (server.now.wall.value - follower.lacks_since.value_or(server.now.wall).value) / 1'000;
-  return "ip=" + address.host + ",port=" + std::to_string(address.port) +
-         ",state=online,offset=" + std::to_string(follower.match.value) +
-         ",lag=" + std::to_string(std::max(silent, behind));
+  return fmt::format("ip={},port={},state=online,offset={},lag={}", address.host, address.port,
+                     follower.match.value, std::max(silent, behind));
 }
 
 void replication_section(const ServerView& server, std::string& text) {
@@ -163,10 +161,9 @@ void replication_section(const ServerView& server, std::string& text) {
 void cluster_section(const ServerView&, std::string& text) { add(text, "cluster_enabled", u64{0}); }
 
 void keyspace_section(const ServerView& server, std::string& text) {
-  if (server.node.keys == 0) return;
-  add(text, "db0",
-      "keys=" + std::to_string(server.node.keys) +
-          ",expires=" + std::to_string(server.node.expiring_keys) + ",avg_ttl=0");
+  const NodeStatus& node = server.node;
+  if (node.keys == 0) return;
+  add(text, "db0", fmt::format("keys={},expires={},avg_ttl=0", node.keys, node.expiring_keys));
 }
 
 // Some clients put all sections into one table, so our own fields need unique names.
@@ -202,13 +199,10 @@ void raft_section(const ServerView& server, std::string& text) {
 }
 
 void bitcask_section(const ServerView& server, std::string& text) {
-  std::array<char, 24> digest{};
-  std::snprintf(digest.data(), digest.size(), "%016llx",
-                static_cast<unsigned long long>(server.node.digest));
   add(text, "bitcask_durable_index", server.node.durable_index.value);
   add(text, "bitcask_keydir_entries", server.node.keys);
   add(text, "bitcask_log_time_ms", std::to_string(server.node.log_time.value));
-  add(text, "bitcask_state_digest", digest.data());
+  add(text, "bitcask_state_digest", fmt::format("{:016x}", server.node.digest));
   const FilesStatus& files = server.node.files;
   add(text, "bitcask_snapshot_index", files.snapshot.value);
   add(text, "bitcask_first_log_index", files.first.value);
@@ -239,32 +233,26 @@ constexpr std::array kSections{
     Section{"Raft", raft_section},       Section{"Bitcask", bitcask_section},
 };
 
-bool is_wanted(std::string_view section, std::span<const std::string> wanted) {
+bool is_wanted(std::string_view section, std::span<const Bytes> wanted) {
   if (wanted.empty()) return true;
   const std::string lower = lower_case(as_bytes(section));
-  return std::ranges::any_of(wanted, [&](const std::string& word) {
+  return std::ranges::any_of(wanted, [&](Bytes argument) {
+    const std::string word = lower_case(argument);
     return word == lower || word == "all" || word == "everything" || word == "default";
   });
 }
 
 }  // namespace
 
-std::string info_text(const ServerView& server, std::span<const std::string> wanted) {
+void carry_out_info(Call& call) {
   std::string text;
   for (const auto& section : kSections) {
-    if (!is_wanted(section.name, wanted)) continue;
+    if (!is_wanted(section.name, call.args.subspan(1))) continue;
     if (!text.empty()) text += "\r\n";
     text.append("# ").append(section.name).append("\r\n");
-    section.write(server, text);
+    section.write(call.server, text);
   }
-  return text;
-}
-
-void carry_out_info(Call& call) {
-  std::vector<std::string> wanted;
-  wanted.reserve(call.args.size());
-  for (const Bytes arg : call.args.subspan(1)) wanted.push_back(lower_case(arg));
-  wire::append_bulk(call.out, info_text(call.server, wanted));
+  wire::append_bulk(call.out, text);
 }
 
 }  // namespace snowflk::real

@@ -7,16 +7,6 @@
 namespace snowflk::real {
 namespace {
 
-using SentinelFields = std::initializer_list<std::pair<std::string_view, std::string>>;
-
-void answer_fields(Call& call, SentinelFields fields) {
-  wire::append_map(call.out, fields.size(), call.session.protocol);
-  for (const auto& [name, value] : fields) {
-    wire::append_bulk(call.out, name);
-    wire::append_bulk(call.out, value);
-  }
-}
-
 std::vector<Address> other_sentinels(const ServerView& server) {
   std::vector<Address> others;
   for (const Member& member : server.node.members) {
@@ -28,14 +18,7 @@ std::vector<Address> other_sentinels(const ServerView& server) {
 }
 
 void answer_address(Call& call, const Address& leader) {
-  wire::append_array(call.out, 2);
-  wire::append_bulk(call.out, leader.host);
-  wire::append_bulk(call.out, std::to_string(leader.port));
-}
-
-void answer_no_address(Call& call) {
-  const Bytes null = as_bytes(call.session.protocol == wire::Protocol::resp2 ? "*-1\r\n" : "_\r\n");
-  call.out.insert(call.out.end(), null.begin(), null.end());
+  answer_strings(call, {leader.host, std::to_string(leader.port)});
 }
 
 void answer_master(Call& call, const Address& leader) {
@@ -98,7 +81,7 @@ void carry_out_sentinel(Call& call) {
   if (call.args.size() != question->words) return answer_wrong_arity(call, name);
   if (question->words == 3 && as_text(call.args[2]) != call.server.config.sentinel_name) {
     if (question->answer == answer_address) {
-      return answer_no_address(call);
+      return wire::append_null_array(call.out, call.session.protocol);
     }
     return answer_error(call, "ERR No such master with that name");
   }

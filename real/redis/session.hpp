@@ -8,7 +8,6 @@
 #include <set>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "core/base/types.hpp"
 #include "core/kv/connection.hpp"
@@ -49,8 +48,6 @@ struct Session {
   std::string name;
   std::string library_name;
   std::string library_version;
-  bool no_evict = false;
-  bool no_touch = false;
   kv::Multi transaction;
   std::optional<AwaitedReplicas> awaited_replicas;
   bool follows_leader = false;  // A node without a leader closes the connection.

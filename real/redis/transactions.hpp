@@ -1,8 +1,6 @@
 // MULTI, EXEC and WATCH. A connection gathers the transaction, and the core gets it as one command.
 #pragma once
 
-#include <optional>
-#include <span>
 #include <string>
 
 #include "real/redis/connection_commands.hpp"

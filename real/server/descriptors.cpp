@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
+
 #include "real/disk/file_disk.hpp"
 #include "real/http/http_server.hpp"
 
@@ -22,20 +24,15 @@ Result<DescriptorShares> reserve_descriptors(const Config& config) {
   const u64 needed = fixed + FileDisk::kOpenMin + kStrangersMin;
   const u64 wanted = fixed + FileDisk::kOpenMax + limits.strangers_max;
   rlimit limit{};
-  if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) {
-    return std::unexpected{system_failure("ask for the limit of open files")};
-  }
+  if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return fail_errno("ask for the limit of open files");
   if (limit.rlim_max < needed) {
-    return std::unexpected{Failure{"connections_max is " + std::to_string(limits.connections_max) +
-                                   ", for which " + std::to_string(needed) +
-                                   " open files are needed; the limit (ulimit -Hn) is " +
-                                   std::to_string(limit.rlim_max)}};
+    return fail(fmt::format(
+        "connections_max is {}, for which {} open files are needed; the limit (ulimit -Hn) is {}",
+        limits.connections_max, needed, limit.rlim_max));
   }
   if (limit.rlim_cur < wanted) {
     limit.rlim_cur = std::min<rlim_t>(limit.rlim_max, wanted);
-    if (::setrlimit(RLIMIT_NOFILE, &limit) != 0) {
-      return std::unexpected{system_failure("raise the limit of open files")};
-    }
+    if (::setrlimit(RLIMIT_NOFILE, &limit) != 0) return fail_errno("raise the limit of open files");
   }
   const u64 spare = std::min<u64>(limit.rlim_cur, wanted) - fixed;
   const u64 strangers = std::min(spare / 5, limits.strangers_max);

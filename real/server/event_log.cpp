@@ -8,52 +8,41 @@ namespace {
 
 using Level = LogLevel;
 
+template <class Event, Level Value>
+struct LevelOf {
+  Level operator()(const Event& /*event*/) const { return Value; }
+};
+
+/// A visitor that returns `Value` for each of `Events`.
+template <Level Value, class... Events>
+using LogAt = Overloaded<LevelOf<Events, Value>...>;
+
 Level level_of(const node::NodeEvent& event) {
-  return std::visit(Overloaded{[](const node::Started&) { return Level::info; },
-                               [](const node::Applied&) { return Level::trace; },
-                               // Links logs the first skipped frame of a link.
-                               [](const node::FrameRejected& e) {
-                                 return wire::ends_stream(e.fault) ? Level::warn : Level::debug;
-                               },
-                               // The server logs a sentence about it.
-                               [](const node::Refusing&) { return Level::debug; },
-                               [](const node::Waiting&) { return Level::debug; },
-                               [](const node::MemberRefused&) { return Level::debug; },
-                               [](const node::NotKnown&) { return Level::debug; },
-                               [](const node::MemberTooOld&) { return Level::debug; },
-                               [](const node::StatesCompared&) { return Level::debug; },
-                               [](const node::OlderCopy&) { return Level::error; },
-                               [](const node::VersionBegun&) { return Level::info; },
-                               [](const node::Restored&) { return Level::info; },
-                               [](const node::SnapshotTaken&) { return Level::debug; },
-                               [](const node::FilesMerged&) { return Level::debug; },
-                               [](const node::CopyReceived&) { return Level::info; },
-                               [](const node::SnapshotWanted&) { return Level::warn; },
-                               [](const node::Repaired&) { return Level::warn; },
-                               [](const node::SnapshotDamaged&) { return Level::error; },
-                               [](const node::ValueLacked&) { return Level::error; },
-                               [](const node::RoomChanged&) { return Level::warn; },
-                               [](const node::InstallGivenUp&) { return Level::warn; },
-                               [](const node::MemberLacksRoom&) { return Level::warn; },
-                               [](const node::Removed&) { return Level::warn; },
-                               [](const node::DataDropped&) { return Level::warn; },
-                               [](const node::SnapshotReceived&) { return Level::info; }},
-                    event);
+  constexpr Overloaded kLevels{
+      LogAt<Level::trace, node::Applied>{},
+      // The server logs its own message for most of these.
+      LogAt<Level::debug, node::Refusing, node::Waiting, node::MemberRefused, node::NotKnown,
+            node::MemberTooOld, node::StatesCompared, node::SnapshotTaken, node::FilesMerged>{},
+      LogAt<Level::info, node::Started, node::VersionBegun, node::Restored, node::CopyReceived,
+            node::SnapshotReceived>{},
+      LogAt<Level::warn, node::SnapshotWanted, node::Repaired, node::RoomChanged,
+            node::InstallGivenUp, node::MemberLacksRoom, node::Removed, node::DataDropped>{},
+      LogAt<Level::error, node::OlderCopy, node::SnapshotDamaged, node::ValueLacked>{},
+      // Links logs the first skipped frame of a link.
+      [](const node::FrameRejected& e) {
+        return wire::ends_stream(e.fault) ? Level::warn : Level::debug;
+      }};
+  return std::visit(kLevels, event);
 }
 
 Level level_of(const raft::Event& event) {
-  return std::visit(Overloaded{[](const raft::BecameLeader&) { return Level::info; },
-                               [](const raft::SteppedDown&) { return Level::info; },
-                               [](const raft::LeaderFollowed&) { return Level::info; },
-                               [](const raft::LogTruncated&) { return Level::info; },
-                               [](const raft::ConfigurationUsed&) { return Level::info; },
-                               [](const raft::TransferBegun&) { return Level::info; },
-                               [](const raft::TransferGivenUp&) { return Level::info; },
-                               [](const raft::MessageRefused&) { return Level::error; },
-                               [](const raft::EntriesAppended&) { return Level::trace; },
-                               [](const raft::CommitAdvanced&) { return Level::trace; },
-                               [](const auto&) { return Level::debug; }},
-                    event);
+  constexpr Overloaded kLevels{
+      LogAt<Level::trace, raft::EntriesAppended, raft::CommitAdvanced>{},
+      LogAt<Level::info, raft::BecameLeader, raft::SteppedDown, raft::LeaderFollowed,
+            raft::LogTruncated, raft::ConfigurationUsed, raft::TransferBegun,
+            raft::TransferGivenUp>{},
+      LogAt<Level::error, raft::MessageRefused>{}, [](const auto&) { return Level::debug; }};
+  return std::visit(kLevels, event);
 }
 
 Level level_of(const bitcask::Event& event) {

@@ -1,6 +1,7 @@
 #include "real/server/roster.hpp"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "core/node/membership/member_directories.hpp"
@@ -41,7 +42,7 @@ bool Roster::follow(const node::Node& node) {
   if (node.directories().begun()) {
     for (const bitcask::KnownDirectory& row : table_.rows) ids.push_back(row.member);
   }
-  listed_ = with_addresses(std::move(ids));
+  listed_ = with_addresses(ids);
   return true;
 }
 
@@ -79,11 +80,9 @@ std::vector<NodeId> Roster::present_ids(const node::Node& node) const {
   return ids;
 }
 
-std::vector<Member> Roster::with_addresses(std::vector<NodeId> ids) const {
-  std::ranges::sort(ids);
-  ids.erase(std::ranges::unique(ids).begin(), ids.end());
+std::vector<Member> Roster::with_addresses(std::span<const NodeId> ids) const {
   std::vector<Member> members;
-  for (const NodeId id : ids) {
+  for (const NodeId id : std::set<NodeId>(ids.begin(), ids.end())) {
     Member& member = members.emplace_back(Member{.id = id, .address = {}});
     complete(member, config_.peers);
     const raft::Member* row = configuration_.find(id);

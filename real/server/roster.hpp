@@ -34,7 +34,7 @@ class Roster {
 
  private:
   [[nodiscard]] std::vector<NodeId> present_ids(const node::Node& node) const;
-  [[nodiscard]] std::vector<Member> with_addresses(std::vector<NodeId> ids) const;
+  [[nodiscard]] std::vector<Member> with_addresses(std::span<const NodeId> ids) const;
 
   const Config& config_;
   std::vector<Member> told_;

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "core/base/assert.hpp"
 #include "core/node/api/advice.hpp"
 #include "core/node/membership/member_directories.hpp"
 #include "real/disk/type_file.hpp"
@@ -41,22 +40,20 @@ bool has_dropped(const node::Node& node, bitcask::FileId file) {
 
 }  // namespace
 
-Server::Server(Config config, Poller poller)
+Server::Server(Config config, Surroundings around, Poller poller)
     : config_(std::move(config)),
       poller_(std::move(poller)),
       now_(real::now()),
-      node_(config_.options) {}
+      node_(config_.options),
+      around_(std::move(around)) {}
 
 Result<std::unique_ptr<Server>> Server::start(Config config, Surroundings around) {
   auto poller = Poller::make();
   if (!poller) return std::unexpected{poller.error()};
-  std::unique_ptr<Server> server{new Server{std::move(config), std::move(*poller)}};
-  server->config_.limits.strangers_max = around.descriptors.strangers;
-  server->watcher_ = std::move(around.watcher);
-  server->resident_ = around.resident;
-  server->on_control_ = std::move(around.on_control);
-  server->on_loaded_ = std::move(around.on_loaded);
-  if (auto opened = server->open_all(around.control, around.descriptors.files); !opened) {
+  config.limits.strangers_max = around.descriptors.strangers;
+  std::unique_ptr<Server> server{
+      new Server{std::move(config), std::move(around), std::move(*poller)}};
+  if (auto opened = server->open_all(); !opened) {
     server->undo_start();
     return std::unexpected{opened.error()};
   }
@@ -64,9 +61,9 @@ Result<std::unique_ptr<Server>> Server::start(Config config, Surroundings around
 }
 
 /// The type is claimed last, because undo_start() cannot take that back.
-std::expected<void, Failure> Server::open_all(int control, u64 files) {
+Result<void> Server::open_all() {
   if (auto read = secrets_.read(config_); !read) return read;
-  if (auto added = poller_.add(control, {.source = Source::control}); !added) return added;
+  if (auto added = poller_.add(around_.control, {.source = Source::control}); !added) return added;
 
   auto directory = Directory::open(config_.data_dir, config_.options.bootstrap, kDirectoryTimeout,
                                    config_.journal);
@@ -75,21 +72,19 @@ std::expected<void, Failure> Server::open_all(int control, u64 files) {
   auto found = directory_->boot_files();
   if (!found) return std::unexpected{found.error()};
   boot_files_ = std::move(*found);
-  auto disk = FileDisk::start(*directory_, files);
+  auto disk = FileDisk::start(*directory_, around_.descriptors.files);
   if (!disk) return std::unexpected{disk.error()};
   disk_ = std::move(*disk);
   if (auto added = poller_.add(disk_->ready_fd(), {.source = Source::disk}); !added) return added;
 
   if (auto opened = open_ports(); !opened) return opened;
-  if (watcher_) {
-    if (auto opened = watcher_->open(); !opened) return opened;
+  if (around_.watcher) {
+    if (auto opened = around_.watcher->open(); !opened) return opened;
   }
-  const auto claimed = claim_for(*directory_, config_.service().type());
-  if (!claimed) return std::unexpected{claimed.error()};
-  return {};
+  return claim_for(*directory_, config_.service().type());
 }
 
-std::expected<void, Failure> Server::open_ports() {
+Result<void> Server::open_ports() {
   auto links = Links::start(config_, secrets_, poller_, *this);
   if (!links) return std::unexpected{links.error()};
   links_ = std::move(*links);
@@ -106,13 +101,13 @@ std::expected<void, Failure> Server::open_ports() {
 }
 
 void Server::undo_start() {
-  watcher_.reset();  // Its file may lie in the directory.
+  around_.watcher.reset();  // Its file may lie in the directory.
   if (directory_) directory_->undo_open();
 }
 
 // ---- The loop --------------------------------------------------------------------------------
 
-ServerEnd Server::run() {
+node::Halt Server::run() {
   boot();
   while (!driver_->halted) turn();
   const node::Halt& halt = *driver_->halted;
@@ -124,7 +119,7 @@ ServerEnd Server::run() {
     if (!marked) log(LogLevel::error, "{}", marked.error().text);
   }
   if (failed && !joined_) undo_start();
-  return {.kind = halt.kind, .reason = halt.reason};
+  return halt;
 }
 
 void Server::boot() {
@@ -155,13 +150,13 @@ void Server::join_once_judged() {
   if (const auto has = secrets_.summary(config_); !has.empty()) log(LogLevel::info, "has {}", has);
   log_open_ports();
   links_->open();
-  if (on_loaded_) on_loaded_();
+  if (around_.on_loaded) around_.on_loaded();
   if (founds_alone(config_.options)) hold_clients(kFounderDial * 4);
 }
 
 void Server::hold_clients(Duration span) {
   clients_->hold_until(now_.monotonic + span);
-  if (resident_ != nullptr) resident_->hold_until(now_.monotonic + span);
+  if (around_.resident != nullptr) around_.resident->hold_until(now_.monotonic + span);
 }
 
 void Server::log_open_ports() {
@@ -242,12 +237,12 @@ void Server::turn() {
 Instant Server::wakes_at() const {
   return std::min({driver_->deadline, links_->deadline(), clients_->deadline(), look_at_,
                    monitor_ ? monitor_->deadline() : kNever,
-                   resident_ != nullptr ? resident_->deadline() : kNever});
+                   around_.resident != nullptr ? around_.resident->deadline() : kNever});
 }
 
 void Server::dispatch(const Ready& ready) {
   switch (ready.token.source) {
-    case Source::control: return on_control_(*this);
+    case Source::control: return around_.on_control(*this);
     case Source::disk: return on_disk();
     case Source::peer_listener: return links_->on_listener(now_.monotonic);
     case Source::client_listener: return clients_->on_listener(now_.monotonic);
@@ -286,7 +281,7 @@ void Server::finish_turn() {
       step(node::DeadlinePassed{});
       unfinished_ = true;  // There may be replies.
     }
-    if (resident_ != nullptr) resident_->settle(node_, *this, now_.monotonic);
+    if (around_.resident != nullptr) around_.resident->settle(node_, *this, now_.monotonic);
     unfinished_ = links_->settle(now_.monotonic) || unfinished_;
     if (monotonic_now() >= end) break;
   }
@@ -303,16 +298,15 @@ void Server::step(const node::Input& input) {
       (config_.options.leases && request != nullptr)) {
     now_ = real::now();
   }
-  if (watcher_) watcher_->before(node_, now_, input);
+  if (around_.watcher) around_.watcher->before(node_, now_, input);
   node_.step(now_, input, effects_);
-  if (watcher_) watcher_->after(node_, effects_);
+  if (around_.watcher) around_.watcher->after(node_, effects_);
   if (const auto named = type_renewal_.follow(node_, *directory_); !named) {
-    driver_->halted = node::Halt{.kind = node::HaltKind::disk_failed, .reason = named.error().text};
-    return;
+    return halt_for_disk(named.error().text);
   }
   links_->set_type_version(type_renewal_.version());
   node::perform(effects_, *driver_);
-  if (resident_ != nullptr) resident_->after(node_, effects_);
+  if (around_.resident != nullptr) around_.resident->after(node_, effects_);
 }
 
 u64 Server::stored_bytes(Bytes key) const {

@@ -26,12 +26,6 @@
 
 namespace snowflk::real {
 
-/// Why a server has ended.
-struct ServerEnd {
-  node::HaltKind kind = node::HaltKind::stopped;
-  std::string reason;  // empty if it was asked to stop
-};
-
 class Server;
 
 /// What the process gives to one of its servers. A server changes nothing that is the process's:
@@ -53,7 +47,7 @@ class Server final : private StepTarget, public StatusSource {
   static Result<std::unique_ptr<Server>> start(Config config, Surroundings around);
 
   /// Serves until it is asked to stop, or cannot go on.
-  ServerEnd run();
+  node::Halt run();
 
   // The rest is for Surroundings::on_control.
   /// The node answers what it has accepted, and run() returns. A second call ends it at once.
@@ -69,15 +63,14 @@ class Server final : private StepTarget, public StatusSource {
   std::vector<Report> survey(bool offers_number) override;
 
  private:
-  explicit Server(Config config, Poller poller);
+  Server(Config config, Surroundings around, Poller poller);
   void step(const node::Input& input) override;
   [[nodiscard]] u64 stored_bytes(Bytes key) const override;
-  [[nodiscard]] FilesStatus files() const;
   [[nodiscard]] Report report_of(NodeId id) const;
   [[nodiscard]] Readings readings() const;
 
-  std::expected<void, Failure> open_all(int control, u64 files);
-  std::expected<void, Failure> open_ports();
+  Result<void> open_all();
+  Result<void> open_ports();
   void undo_start();
   void boot();
   void join_once_judged();
@@ -103,8 +96,6 @@ class Server final : private StepTarget, public StatusSource {
   Config config_;
   Secrets secrets_;
   Poller poller_;
-  std::function<void()> on_loaded_;
-  std::function<void(Server&)> on_control_;
   node::Now now_;
   node::Node node_;
   node::Effects effects_;
@@ -112,8 +103,7 @@ class Server final : private StepTarget, public StatusSource {
   JoinRetry join_retry_{config_.join_query};
   std::optional<Directory> directory_;
   BootFiles boot_files_;  // until the node has taken them
-  std::unique_ptr<StepWatcher> watcher_;
-  Resident* resident_ = nullptr;
+  Surroundings around_;
   std::unique_ptr<FileDisk> disk_;  // must end before node_: its thread reads node_'s bytes
   std::unique_ptr<Links> links_;
   std::unique_ptr<Clients> clients_;

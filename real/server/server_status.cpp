@@ -1,5 +1,6 @@
 // What a server says of itself and of its cluster: in INFO, RAFT.STATUS, metrics and to its peers.
 #include <algorithm>
+#include <set>
 
 #include "core/base/hash.hpp"
 #include "core/node/audit/comparison.hpp"
@@ -48,19 +49,18 @@ void add_configuration(const raft::Raft& raft, Report& report) {
   report.add("transferee", raft.transferee().value);
 }
 
-}  // namespace
-
-FilesStatus Server::files() const {
-  const bitcask::Manifest& manifest = node_.store().manifest();
-  FilesStatus files{.snapshot = node_.store().snapshot(),
-                    .first = node_.store().floor().next(),
-
+FilesStatus files_of(const node::Node& node) {
+  const bitcask::Manifest& manifest = node.store().manifest();
+  FilesStatus files{.snapshot = node.store().snapshot(),
+                    .first = node.store().floor().next(),
                     .merged = manifest.merged.size(),
                     .hints = manifest.hints.size(),
-                    .compacting = node_.is_compacting()};
+                    .compacting = node.is_compacting()};
   for (const auto& segment : manifest.segments) files.segments += segment.doomed ? 0U : 1U;
   return files;
 }
+
+}  // namespace
 
 NodeStatus Server::status() const {
   NodeStatus status;
@@ -102,7 +102,7 @@ NodeStatus Server::status() const {
     status.peers_with_tls += link->stream.is_plain() ? 0U : 1U;
   }
   const raft::Raft* raft = node_.raft();
-  if (raft != nullptr) status.files = files();
+  if (raft != nullptr) status.files = files_of(node_);
   status.files.bytes = node_.file_bytes();
   if (raft == nullptr) return status;
   status.role = raft->role();
@@ -219,18 +219,16 @@ Report Server::report_of(NodeId id) const {
 
 std::vector<Report> Server::survey(bool offers_number) {
   links_->ask_for_reports();
-  std::vector<NodeId> ids = links_->connected();
-  ids.push_back(config_.options.self);
-  for (const Member& member : roster_.members()) ids.push_back(member.id);
-  std::ranges::sort(ids);
-  ids.erase(std::ranges::unique(ids).begin(), ids.end());
+  std::set<NodeId> ids{config_.options.self};
+  for (const NodeId id : links_->connected()) ids.insert(id);
+  for (const Member& member : roster_.members()) ids.insert(member.id);
   std::vector<Report> reports(1);
   reports[0].add("cluster", config_.options.cluster.value);
   reports[0].add("asked", config_.options.self.value);
   reports[0].add("founders", config_.options.voters);
   if (offers_number) {
     if (now_.monotonic >= offered_until_) offered_ = NodeId{};
-    const NodeId highest = std::max({offered_, ids.back(), node_.members().highest()});
+    const NodeId highest = std::max({offered_, *ids.rbegin(), node_.members().highest()});
     offered_ = NodeId{highest.value + 1};  // After the last number, this is nobody.
     offered_until_ = now_.monotonic + kOfferTime;
     reports[0].add("offered", offered_.value);

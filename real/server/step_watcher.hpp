@@ -13,7 +13,7 @@ class StepWatcher {
   StepWatcher& operator=(const StepWatcher&) = delete;
   virtual ~StepWatcher() = default;
   /// Once the server has its directory and its ports. A failure ends the start.
-  virtual std::expected<void, Failure> open() = 0;
+  virtual Result<void> open() = 0;
   /// Right before `node` takes `input`.
   virtual void before(const node::Node& node, const node::Now& now, const node::Input& input) = 0;
   /// Before the effects are carried out.

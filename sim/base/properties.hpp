@@ -1,13 +1,14 @@
 // Every property, declared once. Reports, `snowflk help checks` and the reference read this table.
 //
-// The checkers of a system run in the order that its Checks class gives them, because the first
-// violation is the one that is reported.
+// A row's family says which systems run its checker. The checker refers to the row by name, which
+// the compiler verifies. Each system orders its checkers, because the first violation is reported.
 #pragma once
 
 #include <algorithm>
 #include <array>
 
 #include "sim/base/features.hpp"
+#include "sim/base/violation.hpp"
 
 namespace snowflk::sim {
 
@@ -52,11 +53,18 @@ struct PropertyRow {
     u32 skip_reasons = 0;  // that its checker may give, besides no_case and no_feature
   };
 
+  /// For a property that users can waive.
+  struct Waivable {
+    u32 rank = 0;  // Messages list these in ascending rank. 0: it cannot be waived.
+    std::string_view paper_rule{};  // what the author of a Raft should read after a violation
+  };
+
   std::string_view name;
   PropertyGroup group;
   std::string_view kind;  // empty: it is a part of the property that `rule` names
   std::string_view rule;
   Counted counted{PropertyFamily::any, 0};
+  Waivable waivable{};
   std::string_view listed_before{};  // if the reference has another order than reports
 
   [[nodiscard]] constexpr bool is_counted() const { return counted.floor_percent != 0; }
@@ -68,19 +76,27 @@ inline constexpr auto kProperties = [] {
   return std::to_array<PropertyRow>({
     {"election_safety", PropertyGroup::raft, "safety",
      "A term has at most one leader.",
-     {PropertyFamily::raft, 90}},
+     {PropertyFamily::raft, 90},
+     {1, "Election Safety (Figure 3, section 5.2): a term has at most one leader"}},
     {"leader_append_only", PropertyGroup::raft, "safety",
      "A leader never overwrites or deletes entries of its log.",
-     {PropertyFamily::raft, 90}},
+     {PropertyFamily::raft, 90},
+     {8, "Leader Append-Only (Figure 3, section 5.3): a leader never changes its own entries"}},
     {"log_matching", PropertyGroup::raft, "safety",
      "Two logs that have the same entry at an index are equal up to that index.",
-     {PropertyFamily::raft, 90}},
+     {PropertyFamily::raft, 90},
+     {9, "Log Matching (Figure 3, section 5.3): a follower takes entries only if it has the "
+         "one before them"}},
     {"leader_completeness", PropertyGroup::raft, "safety",
      "A leader has all entries that were committed in earlier terms.",
-     {PropertyFamily::raft, 50}},
+     {PropertyFamily::raft, 50},
+     {13, "Leader Completeness (Figure 3, section 5.4): a leader has all committed entries, so "
+          "logs must survive crashes"}},
     {"state_machine_safety", PropertyGroup::raft, "safety",
      "No two nodes apply different entries at the same index.",
-     {PropertyFamily::raft, 90}},
+     {PropertyFamily::raft, 90},
+     {14, "State Machine Safety (Figure 3, section 5.4.3): a committed entry never changes, and "
+          "a follower commits only entries that match the leader's"}},
     {"refinement", PropertyGroup::raft, "safety",
      "Each step of a node is an action of the specification of Raft. A node uses the latest "
      "configuration in its log, and counts majorities by it. A leader changes it one step at a "
@@ -88,23 +104,34 @@ inline constexpr auto kProperties = [] {
      {PropertyFamily::core_raft, 90}},
     {"election_restriction", PropertyGroup::raft, "safety",
      "A node votes only for a candidate whose log is at least as up-to-date as its own.",
-     {PropertyFamily::raft, 60}},
+     {PropertyFamily::raft, 60},
+     {4, "Figure 2, RequestVote, step 2 (section 5.4.1): a voter refuses a log that is behind "
+         "its own, by the last term and then by the length"}},
     {"commit_restriction", PropertyGroup::raft, "safety",
      "A leader counts replicas only for entries of its own term.",
-     {PropertyFamily::raft, 90}},
+     {PropertyFamily::raft, 90},
+     {12, "Figure 8 (section 5.4.2): a leader counts replicas only for entries of its own term"}},
     {"committed_is_stored", PropertyGroup::raft, "safety",
      "An entry is stored on a majority when it is committed. The exhaustive search checks this, "
      "and so does each run of a user's Raft.",
-     {PropertyFamily::user_raft, 90}},
+     {PropertyFamily::user_raft, 90},
+     {11, "Figure 2, Leaders (section 5.3): a majority stores an entry before it is committed; "
+          "matchIndex starts at 0 in each term, and counts only replies of that term"}},
     {"elected_by_majority", PropertyGroup::raft, "safety",
      "A user's Raft leads a term only if a majority has voted for it in that term.",
-     {PropertyFamily::user_raft, 90}},
+     {PropertyFamily::user_raft, 90},
+     {2, "Figure 2, Candidates (section 5.2): a candidate needs a majority of votes of its own "
+         "term"}},
     {"only_conflicts_removed", PropertyGroup::raft, "safety",
      "A follower of a user's Raft removes no entry that its leader has too.",
-     {PropertyFamily::user_raft, 10}},
+     {PropertyFamily::user_raft, 10},
+     {10, "Figure 2, AppendEntries, step 3 (section 5.3): a follower removes entries only from "
+          "a conflict on, also if a message is late"}},
     {"vote_once", PropertyGroup::raft, "safety",
      "A node votes once in a term, also after a crash. A vote is durable before it is sent.",
-     {PropertyFamily::raft, 60}},
+     {PropertyFamily::raft, 60},
+     {3, "Figure 2, votedFor (section 5.2): a node votes once in a term, and stores the vote "
+         "before it answers"}},
     {"acknowledged_entries", PropertyGroup::raft, "safety",
      "A node still has the entries that it acknowledged, also after a crash.",
      {PropertyFamily::core_raft, 40}},
@@ -132,7 +159,7 @@ inline constexpr auto kProperties = [] {
      "`impossible` brings such messages. The exhaustive search reports this name; a run reports "
      "`election_safety`, `leader_completeness`, `answers_match_questions` or "
      "`terms_count_elections`.",
-     {PropertyFamily::core_raft, 20, with::impossible}, "answers_match_questions"},
+     {PropertyFamily::core_raft, 20, with::impossible}, {}, "answers_match_questions"},
     {"exclusive_lease", PropertyGroup::raft, "safety",
      "While a leader has a lease, no node leads a later term or knows of more committed entries.",
      {PropertyFamily::full, 60, with::leases}},
@@ -190,24 +217,27 @@ inline constexpr auto kProperties = [] {
      "After the cluster has converged, its leader stays for four election timeouts. The check is "
      "skipped if a message or a sync from before the healing is still under way, or if a node "
      "was left deaf.",
-     {PropertyFamily::light_raft, 10, with::any, reasons(other_faults)}},
+     {PropertyFamily::light_raft, 10, with::any, reasons(other_faults)},
+     {6, "Figure 2, Followers and Leaders (section 5.2): a leader sends heartbeats, and each "
+         "one resets the election timer"}},
     {"message_storm", PropertyGroup::light_nodes, "liveness",
      "A user's nodes have at most 100,000 messages under way.",
-     {PropertyFamily::user_code, 10}},
+     {PropertyFamily::user_code, 10}, {22}},
     {"terms_rise", PropertyGroup::light_nodes, "safety",
      "The term of a user's Raft does not fall while it runs, and the terms in its log do not "
      "fall.",
-     {PropertyFamily::user_raft, 10}},
+     {PropertyFamily::user_raft, 10},
+     {5, "Figure 2, currentTerm (section 5.1): terms never fall"}},
     {"interface", PropertyGroup::light_nodes, "safety",
      "A user's node calls its host with valid arguments. A Raft reports a status that can exist. "
      "Each entry is empty or has a whole command.",
-     {PropertyFamily::user_code, 10}},
+     {PropertyFamily::user_code, 10}, {19}},
     {"no_exception", PropertyGroup::light_nodes, "safety",
      "A user's node throws no exception.",
-     {PropertyFamily::user_code, 10}},
+     {PropertyFamily::user_code, 10}, {20}},
     {"agreement", PropertyGroup::light_nodes, "safety",
      "All nodes of a user's store that call `agree` with one name give one value.",
-     {PropertyFamily::user_store, 10}},
+     {PropertyFamily::user_store, 10}, {17}},
     {"keydir_matches_map", PropertyGroup::storage, "safety",
      "The keys and values of a node are those of a plain map that carried out the committed log. "
      "A key is marked as damaged only after damage to this disk, or to the disk of the single "
@@ -317,7 +347,8 @@ inline constexpr auto kProperties = [] {
      {PropertyFamily::full, 5, with::rebuilds}},
     {"acknowledged_survives", PropertyGroup::storage, "safety",
      "Every applied entry is a command that a client sent.",
-     {PropertyFamily::raft, 90}},
+     {PropertyFamily::raft, 90},
+     {16, "section 5.3: a committed entry is durable"}},
     {"refusal_without_rot", PropertyGroup::storage, "liveness",
      "A node refuses to take part only if it has dropped its data for room, or if the simulator "
      "did the damage that the node names. From snowflk 0.2 on, a damaged value outside the log "
@@ -340,11 +371,12 @@ inline constexpr auto kProperties = [] {
     {"spinning_node", PropertyGroup::storage, "liveness",
      "A node does not ask again and again for a deadline that has passed, and does not take "
      "100,000 inputs in 10 ms.",
-     {PropertyFamily::any, 90}},
+     {PropertyFamily::any, 90}, {21}},
     {"linearizability", PropertyGroup::clients, "linearizability",
      "One order of all operations explains every answer and respects real time. A violation "
      "names the few operations that no order explains.",
-     {PropertyFamily::any, 90, with::any, reasons(search_limit)}},
+     {PropertyFamily::any, 90, with::any, reasons(search_limit)},
+     {15, "section 8: each command takes effect once, before its answer"}},
     {"history_search", PropertyGroup::clients, "",
      "linearizability",
      {PropertyFamily::raft, 90, with::no_type, reasons(search_limit)}},
@@ -355,7 +387,7 @@ inline constexpr auto kProperties = [] {
      {PropertyFamily::full, 50, with::sessions}},
     {"client_order", PropertyGroup::clients, "safety",
      "Writes that a client sends at once take effect in the order in which it sent them.",
-     {PropertyFamily::raft, 90, with::pipelines}},
+     {PropertyFamily::raft, 90, with::pipelines}, {18}},
     {"convergence", PropertyGroup::after_faults, "liveness",
      "When the faults have stopped, the cluster comes to one leader, equal logs and answered "
      "clients within `converge_within`. A change of the members is finished, and removed nodes "
@@ -363,7 +395,9 @@ inline constexpr auto kProperties = [] {
      "state that the simulator has changed must have been found, and all nodes must agree again; "
      "the simulator plays the operator for that. If no state is that of a majority, all nodes "
      "must say so and go on serving.",
-     {PropertyFamily::any, 90, with::any, reasons(beyond_bounds, no_majority)}},
+     {PropertyFamily::any, 90, with::any, reasons(beyond_bounds, no_majority)},
+     {7, "Figure 2, Rules for Servers (sections 5.2, 5.3): elections repeat after random "
+         "timeouts, and a leader sends entries until each follower has them"}},
     {"type_switch", PropertyGroup::after_faults, "liveness",
      "A healthy cluster whose members all have the newest version of a user's type uses it. So "
      "an `upgrade()` that throws is reported.",
@@ -410,7 +444,7 @@ inline constexpr auto kProperties = [] {
      "Connections that pipeline WATCH, MULTI, EXEC and WAIT by the server's rules lose no "
      "update, are not aborted without a conflict, read their own writes, and get a true count.",
      {PropertyFamily::full, 20, with::connections,
-      reasons(no_answer, other_faults)}, "whole_scan"},
+      reasons(no_answer, other_faults)}, {}, "whole_scan"},
     {"expectation", PropertyGroup::simulator, "safety",
      "Each `expect` of the scenario holds."},
     {"until", PropertyGroup::simulator, "liveness",
@@ -441,5 +475,38 @@ inline constexpr auto kCountedProperties = [] {
   }
   return rows;
 }();
+
+/// Null if there is none.
+constexpr const PropertyRow* find_property(std::string_view name) {
+  const auto* const row = std::ranges::find(kProperties, name, &PropertyRow::name);
+  return row == kProperties.end() ? nullptr : row;
+}
+
+/// A property with its kind, by default the first in its row. An undeclared name does not compile.
+struct ViolatedProperty {
+  consteval ViolatedProperty(const char* wanted)  // NOLINT(google-explicit-constructor)
+      : name(find_property(wanted)->name) {
+    const std::string_view listed = find_property(wanted)->kind;
+    if (listed == "determinism") kind = ViolationKind::nondeterminism;
+    using enum ViolationKind;
+    for (const ViolationKind each : {mistake, liveness, linearizability, assertion}) {
+      if (listed == name_of(each)) kind = each;
+    }
+  }
+  consteval ViolatedProperty(const char* wanted, ViolationKind other)
+      : name(find_property(wanted)->name), kind(other) {}
+
+  std::string_view name;
+  ViolationKind kind = ViolationKind::safety;
+};
+
+[[gnu::cold]] Violation violation_of(ViolatedProperty property, std::string message,
+                                     std::string_view rule = {});
+
+/// Empty if the paper has none.
+std::string_view paper_rule_of(std::string_view property);
+bool can_be_waived(std::string_view property);
+/// The names of all these, with commas.
+std::string waivable_properties();
 
 }  // namespace snowflk::sim

@@ -23,6 +23,7 @@ struct Scope {
   std::vector<std::string> waived{};
   friend bool operator==(const Scope&, const Scope&) = default;
 
+  [[nodiscard]] bool limits_size() const { return !has_size(1) || !has_size(Scope{}.nodes_max); }
   [[nodiscard]] bool has_size(u32 nodes) const { return nodes_min <= nodes && nodes <= nodes_max; }
   [[nodiscard]] bool waives(std::string_view property) const {
     return std::ranges::count(waived, property) != 0;

@@ -1,6 +1,7 @@
 // The part of System (system.hpp) that says what a scenario may ask of the system, and how.
 #pragma once
 
+#include <optional>
 #include <span>
 #include <string>
 
@@ -33,6 +34,11 @@ class ScriptRules : public Polymorphic {
   [[nodiscard]] virtual std::span<const std::string> own_messages(
       const AnyProtocol* /*user_code*/) const {
     return {};
+  }
+  /// The command that starts its nodes; empty if they run in this process. Nothing: it runs no
+  /// user code.
+  [[nodiscard]] virtual std::optional<std::string> program(const AnyProtocol* /*user_code*/) const {
+    return std::nullopt;
   }
   /// An `expect` for shrunk schedules that every correct system meets, as JSON; it may be empty.
   [[nodiscard]] virtual std::string_view standard_expectation() const {

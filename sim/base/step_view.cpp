@@ -21,6 +21,12 @@ bool hears_leader(const StepView& view) {
   return message && !view.heard_wrong && message->term == view.term && !frame_refusal(view.events);
 }
 
+Violation violation_in(const StepView& view, ViolatedProperty property, const std::string& what,
+                       std::string_view rule) {
+  return violation_of(
+      property, "node " + text_of(view.node) + " " + what + " (at " + text_of(view.at) + ")", rule);
+}
+
 std::string text_of(Instant at) {
   std::string digits = std::to_string(at.value % 1'000'000'000 / 1'000);
   digits.insert(0, 6 - digits.size(), '0');
@@ -29,9 +35,7 @@ std::string text_of(Instant at) {
 
 std::optional<wire::FrameFault> frame_refusal(std::span<const node::Event> events) {
   for (const node::Event& event : events) {
-    const auto* own = std::get_if<node::NodeEvent>(&event);
-    const auto* rejected = own == nullptr ? nullptr : std::get_if<node::FrameRejected>(own);
-    if (rejected != nullptr) return rejected->fault;
+    if (const auto* rejected = event_if<node::FrameRejected>(event)) return rejected->fault;
   }
   return std::nullopt;
 }

@@ -13,8 +13,8 @@
 #include "core/node/api/boundary.hpp"
 #include "core/raft/events.hpp"
 #include "core/raft/raft.hpp"
+#include "sim/base/checked_properties.hpp"
 #include "sim/base/impossible.hpp"
-#include "sim/base/judged.hpp"
 #include "sim/base/text/configuration_text.hpp"
 #include "sim/base/violation.hpp"
 
@@ -52,24 +52,24 @@ struct StepView {
   bool undisturbed = false;  // so far no process crashed, no link was cut, and no order was forced
   bool began_anew = false;   // if it has started in this step: with a new directory
   bool rolled_back = false;  // its directory was ever set back to an older copy
-  bool lost_directory = false;        // it has had another directory, or another id of it
-  bool any_diverged = false;          // the state of some node was ever changed behind its back
-  bool disk_harmed = false;           // its disk was ever damaged, or has failed a read
-  bool disk_reads = false;            // a read of its disk is under way
-  bool writes_pending = false;        // of a user's Raft: a write has not completed
-  bool woken_in_vain = false;         // a deadline woke it, and the next has passed too
-  std::optional<u64> task;            // if so: a number that changes with each background task
-  u64 task_steps = 0;                 // and how many steps one may take
-  const raft::Log* log = nullptr;     // null until the node runs
-  const raft::Raft* raft = nullptr;   // likewise, and for a user's Raft
-  const node::Node* state = nullptr;  // of a whole node; null also in tests that need no node
-  Judged* judged = nullptr;           // null: nobody counts
+  bool lost_directory = false;           // it has had another directory, or another id of it
+  bool any_diverged = false;             // the state of some node was ever changed behind its back
+  bool disk_harmed = false;              // its disk was ever damaged, or has failed a read
+  bool disk_reads = false;               // a read of its disk is under way
+  bool writes_pending = false;           // of a user's Raft: a write has not completed
+  bool woken_in_vain = false;            // a deadline woke it, and the next has passed too
+  std::optional<u64> task;               // if so: a number that changes with each background task
+  u64 task_steps = 0;                    // and how many steps one may take
+  const raft::Log* log = nullptr;        // null until the node runs
+  const raft::Raft* raft = nullptr;      // likewise, and for a user's Raft
+  const node::Node* state = nullptr;     // of a whole node; null also in tests that need no node
+  CheckedProperties* checked = nullptr;  // null: nobody counts
 
   void note_checked(Property property) const {
-    if (judged != nullptr) judged->note(property);
+    if (checked != nullptr) checked->note(property);
   }
   std::nullopt_t skip(Property property, SkipReason why) const {
-    return judged != nullptr ? judged->skip(property, why) : std::nullopt;
+    return checked != nullptr ? checked->skip(property, why) : std::nullopt;
   }
 };
 
@@ -86,12 +86,28 @@ template <class Visit, class... Ts>
   ((std::holds_alternative<Ts>(value) ? void(visit(*std::get_if<Ts>(&value))) : void()), ...);
 }
 
-/// Calls visit(event) for each event of the step, with the event's own type.
-template <class Visit>
-void for_each_event(const StepView& view, Visit&& visit) {
+/// Passes each event of the step to the handler for its type, if there is one.
+template <class... Handlers>
+void for_each_event(const StepView& view, Handlers... handlers) {
+  const Overloaded visit{handlers..., [](const auto&) {}};
   for (const node::Event& joined : view.events) {
     visit_inline(joined, [&](const auto& module) { visit_inline(module, visit); });
   }
+}
+
+/// Null if the event has another type.
+template <class T>
+const T* event_if(const node::Event& event) {
+  const T* found = nullptr;
+  const Overloaded visit{[&](const T& wanted) { found = &wanted; }, [](const auto&) {}};
+  visit_inline(event, [&](const auto& module) { visit_inline(module, visit); });
+  return found;
+}
+
+template <class T>
+bool has_event(std::span<const node::Event> events) {
+  return std::ranges::any_of(
+      events, [](const node::Event& event) { return event_if<T>(event) != nullptr; });
 }
 
 /// Whether the node took in an AppendEntries of its current leader.
@@ -106,6 +122,9 @@ std::optional<wire::FrameFault> frame_refusal(std::span<const node::Event> event
 [[gnu::cold]] inline std::string entry_text(LogIndex index, Term term) {
   return "entry " + std::to_string(index.value) + " of term " + std::to_string(term.value);
 }
+/// Its message is "node 3 <what> (at 1.234567 s)".
+[[gnu::cold]] Violation violation_in(const StepView& view, ViolatedProperty property,
+                                     const std::string& what, std::string_view rule = {});
 /// "1.234567 s"
 [[gnu::cold]] std::string text_of(Instant at);
 

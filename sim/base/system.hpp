@@ -27,6 +27,8 @@ class World;
 struct Fault;
 struct FaultEffect;
 struct LeftOut;
+struct Scope;
+struct Violation;
 enum class Mode : u8;
 enum class PropertyFamily : u8;
 namespace hunt {
@@ -41,6 +43,9 @@ enum class CommandMix : u8 {
   registers,  // as many GETs as SETs; a node may redirect the client
   registers_with_cas
 };
+
+/// Features of the commands and the testing API that look inside the nodes.
+enum class Inspection : u8 { tla_export, exhaustive_search, fault_coverage, user_property };
 
 /// Parameters of the hunt and the shrinker. They affect their speed and yield, but no verdict.
 struct SearchTuning {
@@ -66,6 +71,7 @@ class System : public ScriptRules {
 
   /// The generator mode of all its worlds; nothing: the user chooses one.
   [[nodiscard]] virtual std::optional<Mode> fixed_mode() const { return std::nullopt; }
+  [[nodiscard]] virtual bool can_replicate(const machine::Type& /*type*/) const { return true; }
   /// Switches off the options that it does not support.
   virtual void restrict_options(WorldOptions& /*options*/) const {}
   /// Makes `options` a world of this system.
@@ -151,12 +157,34 @@ class System : public ScriptRules {
   virtual void apply_profile(u32 /*number*/, WorldOptions& /*options*/) const {}
   /// The hunt's coverage signal for one run; null: it has only that of any Raft.
   [[nodiscard]] virtual std::unique_ptr<hunt::Coverage> make_coverage() const;
+
+  // ---- Commands and reports ------------------------------------------------------------------
+  /// An error message if --nodes, --stage or --waive do not apply; otherwise empty.
+  [[nodiscard]] virtual std::string unsupported_scope(const Scope& scope) const;
+  /// An error message if the simulator cannot see enough of the nodes; otherwise empty.
+  [[nodiscard]] virtual std::string unsupported_inspection(Inspection /*inspection*/,
+                                                           const AnyProtocol* /*user_code*/) const {
+    return {};
+  }
+  /// The lines that follow a violation's message.
+  [[nodiscard]] virtual std::string notes_on(const Violation& violation) const;
+  /// The states that the nodes promise to report. Null if such nodes report none.
+  [[nodiscard]] virtual const std::vector<std::string>* declared_states(
+      const AnyProtocol* /*user_code*/) const {
+    return nullptr;
+  }
+  /// Appended to the message about two runs that differ for no known reason.
+  [[nodiscard]] virtual std::string nondeterminism_hint() const { return {}; }
+  /// Why `sim bisect` may miss a difference; empty if it is reliable.
+  [[nodiscard]] virtual std::string_view bisect_caveat() const { return {}; }
 };
 
 // sim/systems/registry.cpp defines the following.
 
 /// The system that runs `user_code`. For null, that is our full node or, if `raft_only`, our Raft.
 const System& system_of(const AnyProtocol* user_code, bool raft_only = false);
+/// The system that runs `user_code` in worlds of this mode.
+const System& system_of(const AnyProtocol* user_code, Mode mode);
 
 /// An error message if the simulator cannot run `user_code`.
 std::optional<std::string> invalid(const AnyProtocol& user_code);

@@ -39,7 +39,6 @@ class Writer final : public scenario::Watcher {
   explicit Writer(std::string& out, std::optional<Window> window = {})
       : out_(&out), window_(window) {}
   void event(const World& world, const StepRecord& record) override;
-  void say(const World&, std::string_view) override {}
   void ended(const World& world) override;
 
  private:

@@ -17,19 +17,19 @@ void Checks::keep_violation(Violation&& violation) {
 
 bool Checks::search_was_cut() const {
   const auto was_cut = [&](Property property) {
-    return judged_.skip_reason_at(property.index) == SkipReason::search_limit;
+    return checked_.skip_reason_at(property.index) == SkipReason::search_limit;
   };
   return was_cut("linearizability") || was_cut("history_search");
 }
 
 StepView Checks::observe(const World& world, const StepRecord& record) {
   StepView view = world.view(record);
-  view.judged = &judged_;
+  view.checked = &checked_;
   keep(spinning_node_.observe(view));
   view.note_checked("spinning_node");
   check_step(world, view);
   if (world.violation()) keep(Finding{world.violation()});
-  if (!view.heard_from.nobody()) keep(frame_reading(record, judged_));
+  if (!view.heard_from.nobody()) keep(frame_reading(record, checked_));
   if (!violation_) check_host(world, record, view);
   return view;
 }

@@ -57,7 +57,7 @@ class Checks : public Polymorphic {
   [[nodiscard]] const std::optional<Violation>& violation() const { return violation_; }
   /// Whether the search for a linearization has reached its limit without a verdict.
   [[nodiscard]] bool search_was_cut() const;
-  [[nodiscard]] Judged& judged() { return judged_; }
+  [[nodiscard]] CheckedProperties& checked() { return checked_; }
   [[nodiscard]] virtual StateCounts reached() const { return {}; }
   /// The run must break `property`, so the wrong steps that lead there need not end it.
   virtual void expect(const std::string& /*property*/) {}
@@ -92,7 +92,7 @@ class Checks : public Polymorphic {
   [[gnu::cold]] void keep_violation(Violation&& violation);
 
   SpinningNode spinning_node_;
-  Judged judged_;
+  CheckedProperties checked_;
   Scope scope_;
   std::string waived_;
   FailedCopy failed_copy_;

@@ -50,7 +50,8 @@ constexpr std::string_view kBroken = "broken";
 
 std::span<const SkipReasonRow> skip_reason_rows() { return kSkipReasonRows; }
 
-Outcomes outcomes_of(const Judged& judged, const WorldOptions& options, std::string_view broken) {
+Outcomes outcomes_of(const CheckedProperties& judged, const WorldOptions& options,
+                     std::string_view broken) {
   Outcomes outcomes;
   for (std::size_t at = 0; at < outcomes.size(); ++at) {
     std::optional<SkipReason> excuse = judged.skip_reason_at(at);

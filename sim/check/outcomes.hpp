@@ -7,7 +7,7 @@
 #include <span>
 #include <string>
 
-#include "sim/base/judged.hpp"
+#include "sim/base/checked_properties.hpp"
 #include "sim/base/options.hpp"
 
 namespace snowflk::sim {
@@ -16,7 +16,8 @@ namespace snowflk::sim {
 using Outcomes = std::array<std::string_view, kCountedProperties.size()>;
 
 /// `broken`: the property that has ended the run, or empty.
-Outcomes outcomes_of(const Judged& judged, const WorldOptions& options, std::string_view broken);
+Outcomes outcomes_of(const CheckedProperties& judged, const WorldOptions& options,
+                     std::string_view broken);
 
 struct SkipReasonRow {
   SkipReason excuse;

@@ -104,6 +104,10 @@ class Disk {
   void drop_read(u64 slot) { reads_.give_back(slot); }
   /// For checks: what a read without faults would return now. Returns how many bytes.
   u64 peek(bitcask::FileId file, u64 offset, MutableBytes out) const;
+  [[nodiscard]] std::vector<std::byte> bytes_at(bitcask::FileId file, u64 offset, u64 length) const;
+  [[nodiscard]] std::vector<std::byte> bytes_at(const bitcask::RecordLocation& place) const {
+    return bytes_at(bitcask::data_file(place.segment), place.offset, place.length);
+  }
   [[nodiscard]] bool has(bitcask::FileId file) const { return names_.contains(file); }
   /// For checks: whether a power cut may change the sector at `offset`.
   [[nodiscard]] bool is_unsynced(bitcask::FileId file, u64 offset) const;

@@ -90,6 +90,12 @@ u64 Disk::peek(bitcask::FileId file, u64 offset, MutableBytes out) const {
   return name == names_.end() ? 0 : inodes_.at(name->second).content->read(offset, out);
 }
 
+std::vector<std::byte> Disk::bytes_at(bitcask::FileId file, u64 offset, u64 length) const {
+  std::vector<std::byte> bytes(length);
+  bytes.resize(peek(file, offset, bytes));
+  return bytes;
+}
+
 void Disk::hold(Lane lane, bool held, Schedule& schedule, u32 incarnation) {
   lane_of(lane).held = held;
   if (!held) start(lane, schedule, incarnation);

@@ -79,7 +79,7 @@ std::vector<Cut> Coup::cuts() const {
   return cuts;
 }
 
-bool Coup::go_on(StepRecord& record) {
+bool Coup::advance(StepRecord& record) {
   const bool over = is_over();
   if (!over && fault_.nth > 1) {
     fault_.nth -= 1;

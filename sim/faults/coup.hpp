@@ -18,14 +18,14 @@ class Coup {
   /// Without a leader, or among fewer than three nodes, nothing begins.
   static bool begin(World& world, const Fault& fault, StepRecord& record);
   static bool next_part(World& world, const OngoingFault& ongoing, u64 place, StepRecord& record) {
-    return Coup{world, ongoing, place}.go_on(record);
+    return Coup{world, ongoing, place}.advance(record);
   }
 
  private:
   Coup(World& world, const OngoingFault& ongoing, u64 place)
       : world_(world), fault_(ongoing.fault), cut_(ongoing.cut), place_(place) {}
   /// Checks whether the current part is over, and then begins the next one. False: no link changed.
-  bool go_on(StepRecord& record);
+  bool advance(StepRecord& record);
 
   enum Part : u8 { waits, deposed, back, again };  // of fault_.part
   static u32 looks_of(Part part);

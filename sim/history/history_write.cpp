@@ -2,6 +2,8 @@
 #include <algorithm>
 #include <map>
 
+#include <fmt/format.h>
+
 #include "sim/base/text/json_bytes.hpp"
 #include "sim/history/history_text.hpp"
 #include "sim/history/linearizability.hpp"
@@ -46,19 +48,17 @@ void put_single(std::string_view& resp, std::string& out) {
 }
 
 /// Writes one RESP2 reply as docs/test/HISTORIES.md describes it. REQUIRES: it is well-formed.
-void put_first_reply(std::string_view& resp, std::string& out) {
+void put_reply(std::string_view& resp, std::string& out) {
   if (!resp.starts_with('*') || resp.starts_with("*-")) return put_single(resp, out);
   const std::optional<i64> count = parse_integer(take_line(resp).substr(1));
   SNOWFLK_ASSERT(count);
   out += '[';
   for (i64 at = 0; at < *count; ++at) {
     if (at > 0) out += ',';
-    put_first_reply(resp, out);
+    put_reply(resp, out);
   }
   out += ']';
 }
-
-void put_reply(std::string_view resp, std::string& out) { put_first_reply(resp, out); }
 
 /// One event of a history: an operation, and whether this is its invocation or its return.
 struct Step {
@@ -101,13 +101,8 @@ std::vector<Step> steps_of(const History& history) {
 
 std::string_view type_of(const Step& step) {
   if (!step.is_return) return "invoke";
-  switch (step.operation->outcome) {
-    case Outcome::ok: return "ok";
-    case Outcome::failed: return "fail";
-    case Outcome::pending:
-    case Outcome::unknown: return "info";
-  }
-  return "?";
+  if (step.operation->outcome == Outcome::ok) return "ok";
+  return step.operation->outcome == Outcome::failed ? "fail" : "info";
 }
 
 i64 time_of(const Step& step) {
@@ -116,9 +111,7 @@ i64 time_of(const Step& step) {
 
 void put_ndjson(const History& history, const Step& step, std::string& out) {
   const Operation& operation = *step.operation;
-  out += "{\"process\":" + std::to_string(operation.process) + ",\"type\":\"";
-  out += type_of(step);
-  out += "\",\"f\":";
+  out += fmt::format(R"({{"process":{},"type":"{}","f":)", operation.process, type_of(step));
   put_json(history.word(operation, 0), out);
   if (!step.is_return) {
     out += ",\"args\":[";
@@ -128,7 +121,7 @@ void put_ndjson(const History& history, const Step& step, std::string& out) {
     }
     out += ']';
   }
-  const std::string_view reply = history.reply(operation);
+  std::string_view reply = history.reply(operation);
   if (step.is_return && !reply.empty()) {
     out += ",\"reply\":";
     put_reply(reply, out);
@@ -138,9 +131,10 @@ void put_ndjson(const History& history, const Step& step, std::string& out) {
 
 // ---- EDN -------------------------------------------------------------------------------------
 
-void put_edn(std::string_view text, std::string& out) {
-  out += '"';
-  for (const char c : text) {
+std::string edn_text(const std::optional<std::string_view>& text) {
+  if (!text) return "nil";
+  std::string out = "\"";
+  for (const char c : *text) {
     if (c == '"' || c == '\\') out += '\\';
     switch (c) {
       case '\n': out += "\\n"; break;
@@ -149,7 +143,7 @@ void put_edn(std::string_view text, std::string& out) {
       default: out += c;
     }
   }
-  out += '"';
+  return out + '"';
 }
 
 /// An operation in the words of a register or a key-value log.
@@ -192,14 +186,6 @@ std::optional<PlainOperation> plain_of(const Command& command, HistoryForm form)
   return plain;
 }
 
-void put_edn_value(const std::optional<std::string_view>& value, std::string& out) {
-  if (value) {
-    put_edn(*value, out);
-  } else {
-    out += "nil";
-  }
-}
-
 /// The value in the reply to a GET.
 std::optional<std::string_view> value_read(std::string_view reply) {
   const std::size_t line = reply.find("\r\n");
@@ -211,19 +197,10 @@ std::optional<std::string_view> value_read(std::string_view reply) {
 /// field.
 void put_edn_event(const Step& step, const PlainOperation& plain, std::string_view type,
                    std::optional<std::string_view> value, HistoryForm form, std::string& out) {
-  std::string text;
-  put_edn_value(value, text);
-  if (plain.f == "cas") {
-    std::string old_text;
-    put_edn_value(plain.old_value, old_text);
-    text = "[" + old_text + " " + text + "]";
-  }
-  std::string key;
-  put_edn(plain.key, key);
-  out += "{:process " + std::to_string(step.operation->process) + ", :type :";
-  out += type;
-  out += ", :f :";
-  out += plain.f;
+  std::string text = edn_text(value);
+  if (plain.f == "cas") text = fmt::format("[{} {}]", edn_text(plain.old_value), text);
+  const std::string key = edn_text(plain.key);
+  out += fmt::format("{{:process {}, :type :{}, :f :{}", step.operation->process, type, plain.f);
   if (form == HistoryForm::knossos) {
     out += ", :value [" + key + " " + text + "], :time " + std::to_string(time_of(step)) + "}\n";
   } else {

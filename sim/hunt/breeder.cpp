@@ -23,12 +23,11 @@ std::vector<std::string_view> method_names() {
 Breeder::Breeder(const Subject& subject, u64 seed,
                  const std::set<std::string, std::less<>>& without)
     : subject_(subject), prng_(stream_of(seed, 1, Stream::hunt)) {
-  for (const bool protocol : {false, true}) {
-    if (!suits(subject, protocol) || without.contains(protocol ? "protocol" : "whole")) continue;
-    const bool has_profiles = system_of(subject.user_code, protocol).tuning().has_profiles;
+  for (const NodeKind* nodes : node_kinds(subject, without)) {
+    const bool has_profiles = system_of(subject.user_code, nodes->mode).tuning().has_profiles;
     for (const std::string_view name : method_names()) {
       if (!without.contains(name) && (name != "focus" || has_profiles)) {
-        methods_.push_back({.name = name, .protocol = protocol});
+        methods_.push_back({.name = name, .nodes = nodes});
       }
     }
   }
@@ -50,7 +49,7 @@ std::size_t Breeder::draw_method() {
   const u64 best = std::ranges::max(weights);
   u64 sum = 0;
   for (std::size_t at = 0; at < weights.size(); ++at) {
-    const bool is_minor = methods_[at].protocol && !methods_.front().protocol;
+    const bool is_minor = methods_[at].nodes != methods_.front().nodes;
     const u64 least = best / (methods_[at].name == kBySeed ? 1 : 8) / (is_minor ? 8 : 1);
     const u64 work_of_run = (methods_[at].work + kUsualWork) / (methods_[at].runs + 1);
     sum += 1 + (std::max(weights[at], least) << 16) / work_of_run;
@@ -91,12 +90,10 @@ void Breeder::fork(const Kept& parent, bool with_fault, Recipe& child) {
 Breeder::Plan Breeder::plan() {
   const std::size_t at = draw_method();
   const Method& method = methods_[at];
-  std::vector<Kept>& kept = kept_[method.protocol ? 1 : 0];
+  std::vector<Kept>& kept = kept_[method.nodes->mode];
   if (method.name == kBySeed || kept.empty()) {
-    Recipe fresh{.protocol = method.protocol, .seed = static_cast<u32>(prng_.next())};
-    // Later generators add only faults of the storage engine, which protocol nodes do not have.
-    if (!method.protocol) fresh.generator = kGeneratorVersion;
-    return {fresh, at};
+    const auto seed = static_cast<u32>(prng_.next());
+    return {{.nodes = method.nodes, .seed = seed, .generator = method.nodes->generator}, at};
   }
   const Kept& parent = draw_parent(kept);
   Recipe child = parent.recipe;
@@ -116,7 +113,7 @@ Breeder::Plan Breeder::plan() {
 void Breeder::learn(const Plan& plan, const Report& report, u64 states) {
   const u64 gain = static_cast<u32>(std::bit_width(states));
   if (gain != 0) {
-    kept_[plan.recipe.protocol ? 1 : 0].push_back(
+    kept_[plan.recipe.nodes->mode].push_back(
         {plan.recipe, report.moments, report.work * 16 / (gain * gain)});
   }
   if (plan.method == SIZE_MAX) return;

@@ -2,6 +2,7 @@
 // them, and shares the work among its methods by what each still finds. Only integers decide.
 #pragma once
 
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -18,7 +19,7 @@ class Breeder {
   /// One way to make a world, for one kind of nodes.
   struct Method {
     std::string_view name;
-    bool protocol = false;
+    const NodeKind* nodes = nullptr;
     u64 runs = 0;
     u64 work = 0;
     u64 states = 0;
@@ -55,7 +56,7 @@ class Breeder {
   Subject subject_;
   Prng prng_;
   std::vector<Method> methods_;
-  std::array<std::vector<Kept>, 2> kept_;  // of whole nodes, and of protocol nodes
+  std::map<Mode, std::vector<Kept>> kept_;
 };
 
 }  // namespace snowflk::sim::hunt

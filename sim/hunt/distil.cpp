@@ -60,7 +60,7 @@ void cover(std::span<const Recipe> worlds, const std::vector<Candidate>& candida
 
 }  // namespace
 
-std::optional<Distilled> distil(const Crew& crew, std::span<const Recipe> worlds) {
+std::optional<Distilled> distil(const Executor& executor, std::span<const Recipe> worlds) {
   Distilled made;
   std::vector<u32> numbers(kSignals.size() * Reached::kStatesPerSignal);  // from 1
   std::vector<Candidate> candidates;
@@ -83,7 +83,9 @@ std::optional<Distilled> distil(const Crew& crew, std::span<const Recipe> worlds
     return true;
   };
   Reached nothing;
-  if (!crew.run(worlds, nothing, take) || candidates.size() != worlds.size()) return std::nullopt;
+  if (!executor.run(worlds, nothing, take) || candidates.size() != worlds.size()) {
+    return std::nullopt;
+  }
   cover(worlds, candidates, made);
   return made;
 }

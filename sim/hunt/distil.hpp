@@ -18,6 +18,6 @@ struct Distilled {
 };
 
 /// Runs each world once, and leaves out those that fail. Nothing: not all of them were run.
-std::optional<Distilled> distil(const Crew& crew, std::span<const Recipe> worlds);
+std::optional<Distilled> distil(const Executor& executor, std::span<const Recipe> worlds);
 
 }  // namespace snowflk::sim::hunt

@@ -40,8 +40,8 @@ u64 merge_states(const Report& report, const HuntOptions& options, Reached& reac
 
 }  // namespace
 
-void hunt(const Crew& crew, const HuntOptions& options, Tally& tally) {
-  Breeder breeder{crew.subject, options.seed, options.without};
+void hunt(const Executor& executor, const HuntOptions& options, Tally& tally) {
+  Breeder breeder{executor.subject, options.seed, options.without};
   Reached reached;
   for (bool more = true; more && tally.runs < options.runs_max;) {
     // The first runs find so much that their rounds are short.
@@ -68,7 +68,7 @@ void hunt(const Crew& crew, const HuntOptions& options, Tally& tally) {
       breeder.learn(plans[at], report, states);
       return true;
     };
-    more = crew.run(recipes, known, take);
+    more = executor.run(recipes, known, take);
     breeder.end_round();
   }
   tally.methods = breeder.methods();

@@ -11,7 +11,7 @@
 namespace snowflk::sim::hunt {
 
 /// Runs the worlds of a hunt. sim/host provides one that uses worker processes.
-struct Crew {
+struct Executor {
   using Take = std::function<bool(std::size_t index, Report& report)>;
 
   Subject subject;
@@ -39,7 +39,7 @@ struct FailureGroup {
 struct Tally {
   u64 runs = 0;
   u64 work = 0;
-  u64 digest = 0;  // of all runs, if the crew has digests
+  u64 digest = 0;  // of all runs, if the executor has digests
   std::array<u64, kSignals.size()> states{};
   StateCounts named;         // by a user's store
   std::vector<Recipe> kept;  // the worlds that have reached a new state
@@ -49,6 +49,6 @@ struct Tally {
 };
 
 /// Keeps `tally` up to date while it runs.
-void hunt(const Crew& crew, const HuntOptions& options, Tally& tally);
+void hunt(const Executor& executor, const HuntOptions& options, Tally& tally);
 
 }  // namespace snowflk::sim::hunt

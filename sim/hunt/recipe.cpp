@@ -89,7 +89,7 @@ u32 take_number(std::string_view& rest) {
 std::span<const ChangeRow> change_rows() { return kChangeRows; }
 
 std::string print(const Recipe& recipe) {
-  std::string line = fmt::format("{}{}", recipe.protocol ? 'p' : 'w', recipe.seed);
+  std::string line = fmt::format("{}{}", recipe.nodes->letter, recipe.seed);
   if (recipe.generator != Recipe::kImpliedGenerator) line += fmt::format(" g{}", recipe.generator);
   for (const auto& [letter, number] : recipe.changes) line += fmt::format(" {}{}", letter, number);
   if (recipe.end_ms != 0) line += fmt::format(" e{}", recipe.end_ms);
@@ -101,7 +101,10 @@ std::string print(const Recipe& recipe) {
 
 std::optional<Recipe> parse_recipe(std::string_view line) {
   std::string_view rest = line;
-  Recipe recipe{.protocol = line.starts_with('p'), .seed = take_number(rest)};
+  Recipe recipe{.seed = take_number(rest)};
+  for (const NodeKind* kind : kNodeKinds) {
+    if (line.starts_with(kind->letter)) recipe.nodes = kind;
+  }
   while (rest.size() > 1) {
     rest.remove_prefix(1);
     const char letter = rest.front();
@@ -122,12 +125,19 @@ std::optional<Recipe> parse_recipe(std::string_view line) {
   return is_ordered && print(recipe) == line ? std::optional{recipe} : std::nullopt;
 }
 
-bool suits(const Subject& subject, bool protocol) {
-  return protocol ? subject.type == &kv::key_value_type() : subject.user_code == nullptr;
+std::vector<const NodeKind*> node_kinds(const Subject& subject,
+                                        const std::set<std::string, std::less<>>& without) {
+  std::vector<const NodeKind*> kinds;
+  for (const NodeKind* kind : kNodeKinds) {
+    const System& system = system_of(subject.user_code, kind->mode);
+    if (without.contains(kind->name) || !system.can_replicate(*subject.type)) continue;
+    if (system.fixed_mode().value_or(kind->mode) == kind->mode) kinds.push_back(kind);
+  }
+  return kinds;
 }
 
 WorldOptions options_of(const Subject& subject, const Recipe& recipe) {
-  const System& system = system_of(subject.user_code, recipe.protocol);
+  const System& system = system_of(subject.user_code, recipe.nodes->mode);
   WorldOptions options = drawn_world(recipe.seed, recipe.generator, system, *subject.type);
   system.adapt_drawn(options, subject.user_code);
   system.adopt(options, subject.user_code);

@@ -2,12 +2,15 @@
 // forks. It is one short line in a corpus, such as "w4711 g14 r12 d0 e1500 f830.7.2".
 #pragma once
 
+#include <array>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
 
 #include "sim/scenario/scenario.hpp"
+#include "sim/swarm/swarm.hpp"
 
 namespace snowflk::sim::hunt {
 
@@ -30,10 +33,23 @@ struct ChangeRow {
 };
 std::span<const ChangeRow> change_rows();
 
+/// A kind of nodes that the worlds of a hunt can have.
+struct NodeKind {
+  char letter;            // in a recipe
+  std::string_view name;  // in --without
+  bool json_protocol;     // the value of "protocol" in the JSON summary
+  Mode mode;
+  u32 generator;  // of new worlds
+};
+inline constexpr NodeKind kFullNodes{'w', "whole", false, Mode::swarm, kGeneratorVersion};
+/// Later generators add only faults of the storage engine, which these nodes do not have.
+inline constexpr NodeKind kLightNodes{'p', "protocol", true, Mode::protocol, 13};
+inline constexpr std::array kNodeKinds{&kFullNodes, &kLightNodes};
+
 struct Recipe {
   static constexpr std::size_t kPartsMax = 24;  // of changes, and of forks
   static constexpr u32 kImpliedGenerator = 13;  // of a line that names none
-  bool protocol = false;
+  const NodeKind* nodes = &kFullNodes;
   u32 seed = 0;
   u32 generator = kImpliedGenerator;
   std::vector<Change> changes{};
@@ -45,9 +61,10 @@ std::string print(const Recipe& recipe);
 /// Nothing if print() cannot have written `line`.
 std::optional<Recipe> parse_recipe(std::string_view line);
 
-/// Whether `subject` can run in such worlds.
-bool suits(const Subject& subject, bool protocol);
-/// REQUIRES for both: suits(subject, recipe.protocol).
+/// The kinds that can run `subject` and are not named in `without`. The first is the main one.
+std::vector<const NodeKind*> node_kinds(const Subject& subject,
+                                        const std::set<std::string, std::less<>>& without = {});
+/// REQUIRES for both: recipe.nodes is among node_kinds(subject).
 WorldOptions options_of(const Subject& subject, const Recipe& recipe);
 /// The world as a scenario file, which needs neither the recipe nor a generator.
 std::string scenario_text(const Subject& subject, const Recipe& recipe);

@@ -40,7 +40,6 @@ class Scout final : public scenario::Watcher {
     report_.moments.push_back({record.event.value, record.node.value,
                                static_cast<u32>(record.at.value / milliseconds(1).value)});
   }
-  void say(const World&, std::string_view) override {}
 
  private:
   /// Each event of Raft counts with each two relations that the node has to others.
@@ -93,7 +92,7 @@ Report scout(const Subject& subject, const Recipe& recipe, Reached& reached, boo
   const SearchTuning tuning = options.system->tuning();
   const bool twice = die % tuning.runs_per_determinism_check == 0;
   const scenario::RunManner light{
-      .searches_history = false, .tries_rest = die % 4 == 0, .keeps_digest = with_digest};
+      .searches_history = false, .runs_probes = die % 4 == 0, .keeps_digest = with_digest};
   Report report;
   Scout watcher{*options.system, reached, report};
   code_tap = {.reached = &reached, .class_offset = die % 4 << 20};

@@ -36,6 +36,8 @@ class Saver {
     raw(&count, sizeof count);
     return count;
   }
+  /// Only a Loader runs out of bytes.
+  static bool ended() { return false; }
 
  private:
   std::vector<std::byte>& out_;
@@ -88,21 +90,16 @@ template <class Archive, class T>
 void carry(Archive& archive, T& value);
 
 template <class Archive, class T>
-void carry_elements(Archive& archive, std::vector<T>& row) {
+void carry_kind(Archive& archive, std::vector<T>& row) {
   const u64 count = archive.size(row.size());
   if constexpr (Archive::kLoads) {
     row.clear();
-    if constexpr (std::is_default_constructible_v<T>) row.resize(count);
+    row.resize(count);
   }
   if constexpr (std::is_arithmetic_v<T> || std::is_enum_v<T>) {
     archive.raw(row.data(), row.size() * sizeof(T));
   } else {
-    for (u64 at = 0; at < count; ++at) {
-      if constexpr (!std::is_default_constructible_v<T>) {
-        if constexpr (Archive::kLoads) row.push_back(archive.template made<T>());
-      }
-      carry(archive, row[at]);
-    }
+    for (T& each : row) carry(archive, each);
   }
 }
 
@@ -117,10 +114,6 @@ void carry_kind(Archive& archive, Digest& digest) {
   auto& [high, low] = digest;
   carry(archive, high);
   carry(archive, low);
-}
-template <class Archive, class T>
-void carry_kind(Archive& archive, std::vector<T>& row) {
-  carry_elements(archive, row);
 }
 template <class Archive, class T>
 void carry_kind(Archive& archive, Ring<T>& ring) {
@@ -180,7 +173,7 @@ void carry_machine(Archive& archive, machine::Held& held) {
   } else {
     std::vector<std::byte> saved;
     held->save(saved);
-    carry_elements(archive, saved);
+    carry_kind(archive, saved);
   }
 }
 

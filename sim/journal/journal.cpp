@@ -39,36 +39,24 @@ void carry_head(Archive& archive, Head& head) {
   carry(archive, head.options.repairs);
   carry(archive, head.options.reserves);
   carry(archive, head.options.scrub_interval);
-  if constexpr (Archive::kLoads) {
-    if (archive.ended()) return;
-  }
+  if (archive.ended()) return;
   carry(archive, head.options.copies_hints);
-  if constexpr (Archive::kLoads) {
-    if (archive.ended()) return;
-  }
+  if (archive.ended()) return;
   carry(archive, head.options.trusts_state);
-  if constexpr (Archive::kLoads) {
-    if (archive.ended()) return;
-  }
+  if (archive.ended()) return;
   carry(archive, head.options.joins);
   carry(archive, head.options.leases);
   carry(archive, head.options.drift_ppm_max);
-  if constexpr (Archive::kLoads) {
-    if (archive.ended()) return;
-  }
+  if (archive.ended()) return;
   carry(archive, head.options.agrees_on_time);
-  if constexpr (Archive::kLoads) {
-    if (archive.ended()) return;
-  }
+  if (archive.ended()) return;
   carry(archive, head.options.joint_changes);
   auto bounds = static_cast<u32>(kBoundRows.size());
   carry(archive, bounds);
   for (u32 at = 0; at < bounds && at < kBoundRows.size(); ++at) {
     carry(archive, head.options.bounds.*kBoundRows[at].field.member);
   }
-  if constexpr (Archive::kLoads) {
-    if (archive.ended()) return;
-  }
+  if (archive.ended()) return;
   carry(archive, head.options.records_log_end);
 }
 
@@ -96,9 +84,7 @@ struct InputCarrier {
   void operator()(node::PeerDown& input) { all(input.peer, input.epoch); }
   void operator()(node::ClientRequest& input) {
     all(input.client, input.request, input.command);
-    if constexpr (Archive::kLoads) {  // Earlier builds wrote no more.
-      if (archive.ended()) return;
-    }
+    if (archive.ended()) return;  // Earlier builds wrote no more.
     all(input.more_follow);
   }
   void operator()(node::ClientGone& input) { all(input.client); }

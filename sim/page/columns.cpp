@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "sim/base/step_view.hpp"
 #include "sim/page/event_text.hpp"
 #include "sim/page/node_facts.hpp"
 #include "sim/story/actor.hpp"
@@ -20,8 +21,7 @@ static_assert(std::variant_size_v<Happening> < kFault);
 
 /// The names of a variant's alternatives, in order.
 template <class... T>
-constexpr std::array<std::string_view, sizeof...(T)> names_of(
-    std::type_identity<std::variant<T...>>) {
+std::vector<std::string_view> names_of(std::type_identity<std::variant<T...>>) {
   return {T::kName...};
 }
 
@@ -105,7 +105,7 @@ void Columns::ended(const World& world) {
   if (!shows_copy_) touched(world);
   messages_.end(world, data_);
   for (const OperationId id : world.system().blamed_operations(world.history())) {
-    if (id.value < calls_.size()) calls_[id.value].is_named = 1;
+    if (id.value < calls_.size()) calls_[id.value].named = 1;
   }
 }
 
@@ -186,12 +186,8 @@ void Columns::note_log(const World& world, const StepRecord& record) {
     return note(log.first_index(), log.last_index());
   }
   for (const node::Event& event : record.effects->events) {
-    if (const auto* own = std::get_if<node::NodeEvent>(&event)) {
-      if (std::holds_alternative<node::Started>(*own)) note(log.first_index(), log.last_index());
-    }
-    const auto* of_raft = std::get_if<raft::Event>(&event);
-    const auto* appended =
-        of_raft == nullptr ? nullptr : std::get_if<raft::EntriesAppended>(of_raft);
+    if (event_if<node::Started>(event) != nullptr) note(log.first_index(), log.last_index());
+    const auto* appended = event_if<raft::EntriesAppended>(event);
     if (appended != nullptr) note(appended->first, appended->first + (appended->count - 1));
   }
 }
@@ -231,11 +227,10 @@ void Columns::note_call(const StepRecord& record) {
 std::string Columns::finish(std::string_view about) {
   messages_.finish(data_);
   data_.set_calls(std::move(calls_));
-  static constexpr auto kKinds = names_of(std::type_identity<Happening>{});
   std::vector<std::string_view> messages = message_names();
   const auto own = scenario_.system().own_messages(scenario_.user_code);
   messages.insert(messages.end(), own.begin(), own.end());
-  std::vector<std::string_view> kinds{kKinds.begin(), kKinds.end()};
+  std::vector<std::string_view> kinds = names_of(std::type_identity<Happening>{});
   kinds.emplace_back("trial");
   std::string members{about};
   // The viewer then draws no terms and no logs.

@@ -73,21 +73,8 @@ std::string text_of(const Message& message, NodeId /*from*/) {
 
 std::string text_of_frame(const FrameDelivered& frame, Bytes bytes) {
   if (frame.damaged) return "a bit of it was flipped on the way";
-  if (frame.impossible != Impossible::none) {
-    return fmt::format("replaced by an impossible message ({})", name_of(frame.impossible));
-  }
-  std::string text;
-  const auto kind = peek_kind(bytes);
-  if (!kind) return text;
-  wire::visit_kind(*kind, [&]<class T>(std::type_identity<T>) {
-    if constexpr (std::is_same_v<T, wire::AppendEntriesView>) {
-      const auto message = fields_in<raft::AppendEntries>(bytes);
-      if (message) text = text_of(*message, frame.from);
-    } else if constexpr (requires(T message) { message.term; }) {
-      if (const auto message = fields_in<T>(bytes)) text = text_of(*message, frame.from);
-    }
-  });
-  return text;
+  if (frame.impossible == Impossible::none) return frame_text(frame.from, bytes);
+  return fmt::format("replaced by an impossible message ({})", name_of(frame.impossible));
 }
 
 /// The story's phrase, unless that would repeat the event's title.
@@ -138,9 +125,18 @@ std::string text_of_call(const World& world, const StepRecord& record) {
 }  // namespace
 
 std::string frame_text(NodeId from, Bytes bytes) {
-  FrameDelivered frame;
-  frame.from = from;
-  return text_of_frame(frame, bytes);
+  std::string text;
+  const auto kind = peek_kind(bytes);
+  if (!kind) return text;
+  wire::visit_kind(*kind, [&]<class T>(std::type_identity<T>) {
+    if constexpr (std::is_same_v<T, wire::AppendEntriesView>) {
+      const auto message = fields_in<raft::AppendEntries>(bytes);
+      if (message) text = text_of(*message, from);
+    } else if constexpr (requires(T message) { message.term; }) {
+      if (const auto message = fields_in<T>(bytes)) text = text_of(*message, from);
+    }
+  });
+  return text;
 }
 
 std::string event_title(const StepRecord& record) {

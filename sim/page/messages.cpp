@@ -124,7 +124,7 @@ void Messages::follow_holds(const World& world, PageData& data) {
     waits_[place].until = data.events();
     waits_[place].until_note = data.note();
     if (const auto sent = find(waits_[place], frame); sent != sent_.end()) {
-      sent->microseconds = microseconds_between(sent->at, world.now());
+      sent->us = microseconds_between(sent->at, world.now());
       sent->remains = 0;
     }
     return true;

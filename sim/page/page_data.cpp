@@ -38,45 +38,34 @@ class Packer {
  public:
   explicit Packer(trace::JsonWriter& json) : json_(json) {}
 
-  template <class T>
-  void add(std::string_view name, const std::vector<T>& column) {
+  template <class Column>
+  void add(std::string_view name, const Column& column) {
     static_assert(std::endian::native == std::endian::little);
-    list(name, sizeof(T), column.size());
-    const Bytes bytes = std::as_bytes(std::span{column});
-    append(as_text(bytes));
+    json_.key(name).begin_array().value(sizeof(column[0])).value(column.size()).end_array();
+    bytes_ += as_text(std::as_bytes(std::span{column}));
+    bytes_.resize((bytes_.size() + kAlign - 1) / kAlign * kAlign);
   }
-  void add(std::string_view name, std::string_view text) {
-    list(name, 1, text.size());
-    append(text);
+  /// Adds a column for each field of `Row`.
+  template <class Row>
+  void add_table(const std::string& prefix, const std::vector<Row>& rows) {
+    const auto add_column = [&]<class Base, class T>(const Field<Base, T>& field) {
+      std::vector<T> column;
+      column.reserve(rows.size());
+      for (const Row& row : rows) column.push_back(row.*field.member);
+      add(prefix + std::string{field.name}, column);
+    };
+    with_fields<Row>([&](const auto&... field) { (add_column(field), ...); });
   }
-  /// A column for a member of each row, with the rows of all nodes one after another.
-  template <class Row, class T>
-  void add(std::string_view name, const std::vector<std::vector<Row>>& nodes, T Row::* member) {
-    std::vector<T> column;
-    for (const auto& rows : nodes) {
-      for (const Row& row : rows) column.push_back(row.*member);
-    }
-    add(name, column);
+  /// The same, with the rows of all nodes concatenated.
+  template <class Row>
+  void add_table(const std::string& prefix, const std::vector<std::vector<Row>>& nodes) {
+    std::vector<Row> all;
+    for (const auto& rows : nodes) all.insert(all.end(), rows.begin(), rows.end());
+    add_table(prefix, all);
   }
-  template <class Base, std::derived_from<Base> Row, class T>
-  void add(std::string_view name, const std::vector<Row>& rows, T Base::* member) {
-    std::vector<T> column;
-    column.reserve(rows.size());
-    for (const Row& row : rows) column.push_back(row.*member);
-    add(name, column);
-  }
-
   [[nodiscard]] const std::string& bytes() const { return bytes_; }
 
  private:
-  void list(std::string_view name, std::size_t size, std::size_t count) {
-    json_.key(name).begin_array().value(size).value(count).end_array();
-  }
-  void append(std::string_view bytes) {
-    bytes_ += bytes;
-    bytes_.resize((bytes_.size() + kAlign - 1) / kAlign * kAlign);
-  }
-
   trace::JsonWriter& json_;
   std::string bytes_;
 };
@@ -87,76 +76,6 @@ void write_sizes(trace::JsonWriter& json, std::string_view key,
   json.key(key).begin_array();
   for (const auto& rows : nodes) json.value(rows.size());
   json.end_array();
-}
-
-void pack_rows(Packer& packer, const std::vector<std::vector<NodeRow>>& rows) {
-  packer.add("row_event", rows, &NodeRow::event);
-  packer.add("row_note", rows, &NodeRow::note);
-  packer.add("row_term", rows, &NodeRow::term);
-  packer.add("row_commit", rows, &NodeRow::commit);
-  packer.add("row_applied", rows, &NodeRow::applied);
-  packer.add("row_durable", rows, &NodeRow::durable);
-  packer.add("row_first", rows, &NodeRow::first);
-  packer.add("row_last", rows, &NodeRow::last);
-  packer.add("row_snapshot", rows, &NodeRow::snapshot);
-  packer.add("row_keys", rows, &NodeRow::keys);
-  packer.add("row_standing", rows, &NodeRow::standing);
-  packer.add("row_vote", rows, &NodeRow::vote);
-  packer.add("row_leader", rows, &NodeRow::leader);
-  packer.add("row_work", rows, &NodeRow::work);
-  packer.add("row_lease", rows, &NodeRow::lease);
-  packer.add("row_voters", rows, &NodeRow::voters);
-  packer.add("row_outgoing", rows, &NodeRow::outgoing);
-  packer.add("row_learners", rows, &NodeRow::learners);
-  packer.add("row_votes", rows, &NodeRow::votes);
-  packer.add("row_transferee", rows, &NodeRow::transferee);
-}
-
-template <class Row>
-void pack_messages(Packer& packer, const std::string& table, const std::vector<Row>& rows) {
-  packer.add(table + "_event", rows, &MessageRow::event);
-  packer.add(table + "_text", rows, &MessageRow::text);
-  packer.add(table + "_to", rows, &MessageRow::to);
-  packer.add(table + "_message", rows, &MessageRow::message);
-  packer.add(table + "_answer", rows, &MessageRow::answer);
-  packer.add(table + "_entries", rows, &MessageRow::entries);
-}
-
-void pack_rows(Packer& packer, const std::vector<LostRow>& rows) {
-  pack_messages(packer, "lost", rows);
-  packer.add("lost_us", rows, &LostRow::microseconds);
-  packer.add("lost_fate", rows, &LostRow::fate);
-  packer.add("lost_remains", rows, &LostRow::remains);
-}
-
-void pack_rows(Packer& packer, const std::vector<WaitRow>& rows) {
-  pack_messages(packer, "wait", rows);
-  packer.add("wait_from", rows, &WaitRow::from);
-  packer.add("wait_from_note", rows, &WaitRow::from_note);
-  packer.add("wait_until", rows, &WaitRow::until);
-  packer.add("wait_until_note", rows, &WaitRow::until_note);
-}
-
-void pack_rows(Packer& packer, const std::vector<std::vector<ProgressRow>>& rows) {
-  packer.add("progress_event", rows, &ProgressRow::event);
-  packer.add("progress_next", rows, &ProgressRow::next);
-  packer.add("progress_match", rows, &ProgressRow::match);
-  packer.add("progress_peer", rows, &ProgressRow::peer);
-}
-
-void pack_rows(Packer& packer, const std::vector<std::vector<KeyRow>>& rows) {
-  packer.add("key_event", rows, &KeyRow::event);
-  packer.add("key_name", rows, &KeyRow::name);
-  packer.add("key_value", rows, &KeyRow::value);
-  packer.add("key_deadline", rows, &KeyRow::deadline);
-}
-
-void pack_rows(Packer& packer, const std::vector<std::vector<FileRow>>& rows) {
-  packer.add("file_event", rows, &FileRow::event);
-  packer.add("file_note", rows, &FileRow::note);
-  packer.add("file_name", rows, &FileRow::name);
-  packer.add("file_entry", rows, &FileRow::entry);
-  packer.add("file_state", rows, &FileRow::state);
 }
 
 void write_numbers(trace::JsonWriter& json, std::span<const NodeId> numbers) {
@@ -202,18 +121,11 @@ u32 PageData::id_of(const std::string& text) {
 }
 
 u32 PageData::add(const Event& event) {
-  microseconds_.push_back(static_cast<u32>(event.microseconds - now_));
+  events_.push_back({number(event.microseconds - now_), event.before, id_of(event.text), event.node,
+                     event.kind, event.peer, event.message, event.answer, event.entries,
+                     event.weight});
   now_ = event.microseconds;
-  causes_.push_back(event.before);
-  nodes_.push_back(event.node);
-  kinds_.push_back(event.kind);
-  peers_.push_back(event.peer);
-  messages_.push_back(event.message);
-  answers_.push_back(event.answer);
-  entries_.push_back(event.entries);
-  weights_.push_back(event.weight);
   note_ = 0;
-  texts_.push_back(id_of(event.text));
   return events();
 }
 
@@ -275,7 +187,7 @@ void PageData::set_command(u32 node, u32 index, u32 term, const std::string& com
 
 void PageData::set_timer(u32 node, u64 microseconds_left) {
   const auto left = static_cast<u32>(std::min<u64>(microseconds_left, UINT32_MAX));
-  timers_[node].push_back({.event = events(), .microseconds = left});
+  timers_[node].push_back({.event = events(), .us = left});
 }
 
 void PageData::set_files(u32 node, std::span<const FileSeen> files) {
@@ -350,38 +262,17 @@ std::string PageData::pack(std::string_view about, const PageNames& names) const
 
   json.key("columns").begin_object();
   Packer packer{json};
-  packer.add("us", microseconds_);
-  packer.add("cause", causes_);
-  packer.add("text", texts_);
-  packer.add("node", nodes_);
-  packer.add("kind", kinds_);
-  packer.add("peer", peers_);
-  packer.add("message", messages_);
-  packer.add("answer", answers_);
-  packer.add("entries", entries_);
-  packer.add("weight", weights_);
-  pack_rows(packer, rows_);
-  packer.add("log_event", logs_, &LogRow::event);
-  packer.add("log_first", logs_, &LogRow::first);
-  packer.add("log_count", logs_, &LogRow::count);
-  packer.add("log_command", logs_, &LogRow::command);
-  packer.add("log_term", logs_, &LogRow::term);
-  packer.add("timer_event", timers_, &TimerRow::event);
-  packer.add("timer_us", timers_, &TimerRow::microseconds);
-  pack_rows(packer, files_);
-  pack_rows(packer, progress_);
-  pack_rows(packer, keys_);
-  pack_rows(packer, lost_);
-  pack_rows(packer, waits_);
-  packer.add("cut_event", cuts_, &CutRow::event);
-  packer.add("cut_note", cuts_, &CutRow::note);
-  packer.add("cut_from", cuts_, &CutRow::from);
-  packer.add("cut_to", cuts_, &CutRow::to);
-  packer.add("call_invoked", calls_, &CallRow::invoked);
-  packer.add("call_returned", calls_, &CallRow::returned);
-  packer.add("call_client", calls_, &CallRow::client);
-  packer.add("call_outcome", calls_, &CallRow::outcome);
-  packer.add("call_named", calls_, &CallRow::is_named);
+  packer.add_table("", events_);
+  packer.add_table("row_", rows_);
+  packer.add_table("log_", logs_);
+  packer.add_table("timer_", timers_);
+  packer.add_table("file_", files_);
+  packer.add_table("progress_", progress_);
+  packer.add_table("key_", keys_);
+  packer.add_table("lost_", lost_);
+  packer.add_table("wait_", waits_);
+  packer.add_table("cut_", cuts_);
+  packer.add_table("call_", calls_);
   packer.add("text_end", text_ends_);
   packer.add("texts", all_texts_);
   json.end_object().end_object();

@@ -52,6 +52,8 @@ struct Event {
 // A script changes a world between two events. A row of such a change has the earlier event, and in
 // `note` the place of the next note, counted from 1. A row of the event itself has 0 there.
 
+// The field list of a row gives the names and the order of its columns in the file.
+
 /// What a node does in the background, or its disk. NodeRow::work has a bit for each.
 SNOWFLK_ENUM(Work, snapshot, merge, install, repair, full, filled, lies);
 
@@ -78,6 +80,9 @@ struct NodeRow {
   u8 vote = 0;
   u8 leader = 0;
   u8 work = 0;
+  SNOWFLK_FIELDS(NodeRow, event, note, term, commit, applied, durable, first, last, snapshot, keys,
+                 standing, vote, leader, work, lease, voters, outgoing, learners, votes,
+                 transferee);
   friend bool operator==(const NodeRow&, const NodeRow&) = default;
 };
 /// What a leader knows of the log of `peer`, from `event` on.
@@ -86,6 +91,7 @@ struct ProgressRow {
   u32 next = 0;
   u32 match = 0;
   u8 peer = 0;  // 0: there is no such member
+  SNOWFLK_FIELDS(ProgressRow, event, next, match, peer);
   friend bool operator==(const ProgressRow&, const ProgressRow&) = default;
 };
 /// A row, and what is stored apart because it changes often.
@@ -106,6 +112,7 @@ struct KeyRow {
   u32 name = 0;   // a text
   u32 value = 0;  // a text; 0: the key is gone
   u32 deadline = 0;
+  SNOWFLK_FIELDS(KeyRow, event, name, value, deadline);
 };
 /// From `event` on, the entries from `first` on have this term.
 struct LogRow {
@@ -114,11 +121,13 @@ struct LogRow {
   u32 count = 0;
   u32 term = 0;
   u32 command = 0;  // a text; only if `count` is 1
+  SNOWFLK_FIELDS(LogRow, event, first, count, command, term);
 };
 /// At `event`, the election timer begins to run for so long; 0: it stops.
 struct TimerRow {
   u32 event = 0;
-  u32 microseconds = 0;
+  u32 us = 0;
+  SNOWFLK_FIELDS(TimerRow, event, us);
 };
 /// A file of a node's directory.
 struct FileSeen {
@@ -134,6 +143,7 @@ struct FileRow {
   u32 name = 0;  // a text
   u32 entry = 0;
   FileState state = FileState::gone;
+  SNOWFLK_FIELDS(FileRow, event, note, name, entry, state);
 };
 /// Stands for the moment of what has not happened by the end of the run.
 inline constexpr u32 kNotYet = UINT32_MAX;
@@ -147,9 +157,10 @@ struct MessageRow {
 };
 /// A message that has not arrived.
 struct LostRow : MessageRow {
-  u32 microseconds = 0;  // from its sending until it is due or lost
-  u8 fate = 0;           // sim::Fate
-  u8 remains = 0;        // 1: it is still under way at the end of the run, or waits
+  u32 us = 0;      // microseconds from its sending until it is due or lost
+  u8 fate = 0;     // sim::Fate
+  u8 remains = 0;  // 1: it is still under way at the end of the run, or waits
+  SNOWFLK_FIELDS(LostRow, event, text, to, message, answer, entries, us, fate, remains);
 };
 /// A script holds this message between two moments.
 struct WaitRow : MessageRow {
@@ -157,6 +168,8 @@ struct WaitRow : MessageRow {
   u32 from_note = 0;
   u32 until = kNotYet;
   u32 until_note = 0;
+  SNOWFLK_FIELDS(WaitRow, event, text, to, message, answer, entries, from, from_note, until,
+                 until_note);
 };
 /// From `event` on, `from` does not reach the nodes of this set (bit id - 1).
 struct CutRow {
@@ -164,14 +177,16 @@ struct CutRow {
   u32 note = 0;
   u8 from = 0;
   u16 to = 0;
+  SNOWFLK_FIELDS(CutRow, event, note, from, to);
 };
 /// What a client asked.
 struct CallRow {
   u32 invoked = 0;   // an event; 0: there is no such call
   u32 returned = 0;  // likewise; 0: never
   u32 client = 0;
-  u8 outcome = 0;   // sim::Outcome
-  u8 is_named = 0;  // 1: it is among those of a user's store that no order explains
+  u8 outcome = 0;  // sim::Outcome
+  u8 named = 0;    // 1: it is one of the non-linearizable operations of a user's store
+  SNOWFLK_FIELDS(CallRow, invoked, returned, client, outcome, named);
 };
 
 SNOWFLK_ENUM(NoteKind,
@@ -179,6 +194,21 @@ SNOWFLK_ENUM(NoteKind,
              passage,  // of a scenario, on what happens from here to its next note
              claim     // of a scenario, on this moment
 );
+
+/// An Event as it is stored.
+struct EventRow {
+  u32 us = 0;  // microseconds since the previous event
+  u32 cause = 0;
+  u32 text = 0;
+  u8 node = 0;
+  u8 kind = 0;
+  u8 peer = 0;
+  u8 message = 0;
+  Answer answer = Answer::none;
+  u8 entries = 0;
+  Weight weight = Weight::routine;
+  SNOWFLK_FIELDS(EventRow, us, cause, text, node, kind, peer, message, answer, entries, weight);
+};
 
 struct PageNames {
   std::span<const std::string_view> kinds;
@@ -197,7 +227,7 @@ class PageData {
 
   /// Returns the number of the event. The first has number 1.
   u32 add(const Event& event);
-  [[nodiscard]] u32 events() const { return static_cast<u32>(kinds_.size() - 1); }
+  [[nodiscard]] u32 events() const { return static_cast<u32>(events_.size() - 1); }
 
   /// Adds a row if the state has changed.
   void set_node(u32 node, const NodeFacts& facts);
@@ -233,17 +263,7 @@ class PageData {
   [[nodiscard]] std::string pack(std::string_view about, const PageNames& names) const;
 
  private:
-  // Of each event. Its number is its place, so each column begins with a zero.
-  std::vector<u32> microseconds_{0};  // since the event before
-  std::vector<u32> causes_{0};
-  std::vector<u32> texts_{0};
-  std::vector<u8> nodes_{0};
-  std::vector<u8> kinds_{0};
-  std::vector<u8> peers_{0};
-  std::vector<u8> messages_{0};
-  std::vector<Answer> answers_{Answer::none};
-  std::vector<u8> entries_{0};
-  std::vector<Weight> weights_{Weight::routine};
+  std::vector<EventRow> events_{EventRow{}};  // by event number, which starts at 1
   u64 now_ = 0;
 
   std::vector<NodeId> numbers_;             // empty: the lane of a node is its number

@@ -54,7 +54,7 @@ std::string about_run(const PagedRun& run, const std::string& text) {
       .member("open", is_open(*run.scenario) && !run.state.violation)
       .member("end", world.now().value / 1000)
       .member("delay", (network.delay_min + network.delay_mean).value / 1000)
-      .member("whole", &world.system() == &full_system())
+      .member("whole", world.system().supports(FaultClass::rot))  // enables the storage actions
       .member("founders", founders_of(world.options()));
   write_marks(run, json);
   json.end_object();

@@ -5,23 +5,19 @@
 
 #include "core/base/quantity.hpp"
 #include "sim/scenario/syntax/quantity.hpp"
+#include "sim/scenario/syntax/values.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {
 
-u64 number_at(const Value& object, std::string_view key, u64 otherwise) {
-  const Value* value = object.find(key);
-  return value == nullptr ? otherwise : static_cast<u64>(value->integer);
-}
-
 CrashPoint crash_point_of(const Value& value) {
   CrashPoint point;
-  point.event = number_at(value, "event", 0);
-  point.node = NodeId{static_cast<u32>(number_at(value, "node", 0))};
+  point.event = number_member<u64>(value, "event", 0);
+  point.node = NodeId{number_member<u32>(value, "node", 0)};
   const std::string& at = value.find("at")->text;
   point.before = at.starts_with("before");
   point.effect = at.substr(at.find(' ') + 1);
-  point.nth = static_cast<u32>(number_at(value, "nth", 1));
+  point.nth = number_member<u32>(value, "nth", 1);
   if (const Value* keep = value.find("keep")) {
     point.crash = CrashKind::machine;
     point.keep = keep->text;
@@ -35,9 +31,7 @@ std::expected<Deviations, ParseError> parse_deviations(const Value& file) {
   Deviations deviations;
   if (const Value* point = file.find("crash_point")) {
     deviations.crash_point = crash_point_of(*point);
-    const Value* nodes = file.find("nodes");
-    const bool swarm = file.find("swarm") != nullptr;
-    const u64 count = nodes != nullptr ? static_cast<u64>(nodes->integer) : swarm ? 9 : 3;
+    const u32 count = number_member(file, "nodes", file.find("swarm") != nullptr ? 9U : 3U);
     if (deviations.crash_point->node.value > count) {
       return std::unexpected(ParseError{.line = point->line,
                                         .path = "$.crash_point.node",
@@ -45,24 +39,21 @@ std::expected<Deviations, ParseError> parse_deviations(const Value& file) {
                                                             deviations.crash_point->node.value)});
     }
   }
-  if (const Value* forks = file.find("forks")) {
-    for (std::size_t at = 0; at < forks->items.size(); ++at) {
-      const Value& fork = forks->items[at];
-      const ForkPoint point{.event = number_at(fork, "event", 0),
-                            .seed = number_at(fork, "seed", 0),
-                            .fault_at = static_cast<u32>(number_at(fork, "fault_at", 0))};
-      if (!deviations.forks.empty() && point.event < deviations.forks.back().event) {
-        return std::unexpected(ParseError{.line = fork.line,
-                                          .path = fmt::format("$.forks[{}].event", at),
-                                          .text = "forks must be in the order of their events"});
-      }
-      deviations.forks.push_back(point);
+  for (const Value* fork : items_of(file.find("forks"))) {
+    const ForkPoint point{.event = number_member<u64>(*fork, "event", 0),
+                          .seed = number_member<u64>(*fork, "seed", 0),
+                          .fault_at = number_member<u32>(*fork, "fault_at", 0)};
+    if (!deviations.forks.empty() && point.event < deviations.forks.back().event) {
+      return std::unexpected(ParseError{fork->line,
+                                        fmt::format("$.forks[{}].event", deviations.forks.size()),
+                                        "forks must be in the order of their events"});
     }
+    deviations.forks.push_back(point);
   }
   if (const Value* priorities = file.find("priorities")) {
     deviations.priorities =
-        PriorityOptions{.depth = static_cast<u32>(number_at(*priorities, "depth", 1)),
-                        .steps = number_at(*priorities, "steps", 1),
+        PriorityOptions{.depth = number_member<u32>(*priorities, "depth", 1),
+                        .steps = number_member<u64>(*priorities, "steps", 1),
                         .window = *parse_duration(priorities->find("window")->text)};
   }
   return deviations;

@@ -46,6 +46,7 @@ struct Scenario {
   Value file;                            // checked; options_of() applies its options
   u64 hash = 0;                          // of the file's bytes
 
+  /// Depends on the kind of node: the file format selects Raft-only nodes by the mode.
   [[nodiscard]] const System& system() const {
     return system_of(user_code, mode == Mode::protocol);
   }
@@ -55,8 +56,7 @@ struct Scenario {
 
 /// The format version: 1 if the file names none, or if the scenario has no file.
 inline u32 form_of(const Scenario& scenario) {
-  const Value* form = scenario.file.find("form");
-  return form == nullptr ? 1 : static_cast<u32>(form->integer);
+  return number_member<u32>(scenario.file, "form", 1);
 }
 
 /// Reads a scenario from any bytes, or returns the first error in them.

@@ -102,21 +102,16 @@ class FamilyTree {
   }
 
   /// The state that was seen and forked from the least; among equals, the latest.
-  std::size_t rarest() const {
-    std::size_t best = 0;
-    const auto rank = [&](const Kept& kept) {
+  Kept& rarest() {
+    return *std::ranges::min_element(kept_.rbegin(), kept_.rend(), {}, [&](const Kept& kept) {
       return (times_seen(kept.feature) + 1) * (kept.forked + 1);
-    };
-    for (std::size_t at = 1; at < kept_.size(); ++at) {
-      if (rank(kept_[at]) <= rank(kept_[best])) best = at;
-    }
-    return best;
+    });
   }
 
-  void fork_from(std::size_t at, u32 number) {
-    kept_[at].forked += 1;
-    RunState run = *kept_[at].run;
-    std::vector<ForkPoint> forks = kept_[at].forks;
+  void fork_from(Kept& kept, u32 number) {
+    kept.forked += 1;
+    RunState run = *kept.run;
+    std::vector<ForkPoint> forks = kept.forks;
     forks.push_back(ForkPoint{.event = run.world.counters().events, .seed = number});
     run.change().fork(number);
     family_.forks += 1;
@@ -145,27 +140,14 @@ class FamilyTree {
   /// Keeps the state if its feature is new in this family, and if there is room or it is rarer than
   /// another kept one.
   void keep(const RunState& run, const std::vector<ForkPoint>& forks, u64 feature) {
-    const u64 times = times_seen(feature);
     if (family_.seen[feature] > 1) return;
-    if (kept_.size() < limits_.kept) {
-      kept_.push_back(Kept{.run = std::make_shared<const RunState>(run),
-                           .forks = forks,
-                           .feature = feature,
-                           .forked = 0});
-      return;
-    }
-    std::size_t commonest = 0;
-    for (std::size_t at = 1; at < kept_.size(); ++at) {
-      if (commonness(kept_[at]) > commonness(kept_[commonest])) commonest = at;
-    }
-    if (times > commonness(kept_[commonest])) return;
-    kept_[commonest] = Kept{.run = std::make_shared<const RunState>(run),
-                            .forks = forks,
-                            .feature = feature,
-                            .forked = 0};
-  }
-  [[nodiscard]] u64 commonness(const Kept& kept) const {
-    return (times_seen(kept.feature)) * (kept.forked + 1);
+    const auto commonness = [&](const Kept& kept) {
+      return times_seen(kept.feature) * (kept.forked + 1);
+    };
+    const bool is_full = kept_.size() >= limits_.kept;
+    Kept& slot = is_full ? *std::ranges::max_element(kept_, {}, commonness) : kept_.emplace_back();
+    if (is_full && times_seen(feature) > commonness(slot)) return;
+    slot = {.run = std::make_shared<const RunState>(run), .forks = forks, .feature = feature};
   }
 
   const FeatureCounts& before_;

@@ -2,7 +2,7 @@
 
 #include <exception>
 
-#include "sim/workers/isolated.hpp"
+#include "sim/base/workers.hpp"
 
 namespace snowflk::sim::search {
 namespace {
@@ -32,15 +32,15 @@ void run_tapped(scenario::RunState& run, const InputTap& tap) {
 
 /// The number of the input, from 1, in or after which the process dies; UINT64_MAX: it survives.
 u64 fatal_input(const scenario::Scenario& scenario, const WorldOptions& options, Effort& effort) {
-  SharedValue<u64> count;
+  const auto count = std::static_pointer_cast<u64>(shared_memory(sizeof(u64)));
   const auto work = [&](u64) {
     scenario::RunState run{scenario, options, nullptr};
-    run_tapped(run, [&](const auto&...) { count.value() += 1; });
-    count.value() = UINT64_MAX;
+    run_tapped(run, [&](const auto&...) { *count += 1; });
+    *count = UINT64_MAX;
     return std::string{};
   };
   effort.run_each(1, work, [](const SeedResult&) { return false; });
-  return count.value();
+  return *count;
 }
 
 }  // namespace

@@ -54,16 +54,6 @@ WorldOptions without_draws(WorldOptions options) {
   return options;
 }
 
-Verb verb_of(SectorFaultKind kind) {
-  switch (kind) {
-    case SectorFaultKind::bad_sector: return Verb::bad_sector;
-    case SectorFaultKind::stale_read: return Verb::stale_read;
-    case SectorFaultKind::misdirected_read: return Verb::misdirected_read;
-    case SectorFaultKind::misdirected_write: return Verb::misdirected_write;
-  }
-  return Verb::none;
-}
-
 /// What a fork did to the run: from there on random draws started anew.
 Step redraw(u64 seed, VirtualTime at) {
   Step step{Verb::redraw};
@@ -99,29 +89,28 @@ void Recorder::event(const World& world, const StepRecord& record) {
     add(record, Verb::restart,
         scenario::RestartArgs{.bootstrap = host.bootstraps, .wrong_members = host.misled});
   }
-  if (std::holds_alternative<DeadlineReached>(record.what)) add(record, Verb::wake);
-  if (const auto* frame = std::get_if<FrameDelivered>(&record.what)) {
-    add_message(record, *frame);
-  }
-  if (const auto* done = std::get_if<DiskOpFinished>(&record.what)) add_disk_op(record, *done);
-  if (const auto* up = std::get_if<StreamUp>(&record.what)) {
-    add_on_link(record, Verb::stream_up, up->peer);
-  }
-  if (const auto* down = std::get_if<StreamDown>(&record.what)) {
-    add_on_link(record, Verb::stream_down, down->peer);
-  }
-  const auto* read = std::get_if<ReadFinished>(&record.what);
-  if (read != nullptr) add_read(world, record, *read);
-  if (reads_ == Reads::by_hand) note_reads_asked(record);
+  const Overloaded add_step{
+      [&](const DeadlineReached&) { add(record, Verb::wake); },
+      [&](const FrameDelivered& e) { add_message(record, e); },
+      [&](const StreamUp& e) { add_on_link(record, Verb::stream_up, e.peer); },
+      [&](const StreamDown& e) { add_on_link(record, Verb::stream_down, e.peer); },
+      [&](const DiskOpFinished& e) { add_disk_op(record, e); },
+      [&](const ReadFinished& e) { add_read(world, record, e); },
+      [&](const DiskFilled& e) { add(record, e.over ? Verb::free : Verb::fill); },
+      [&](const DiskBlemished& e) { add_blemish(record, e); },
+      [&](const RequestArrived& e) { add_request(world, record, e); },
+      [&](const ClientLeft& e) { add_leaving(world, record, e.connection); },
+      [&](const DriftChanged& e) { add(record, Verb::drift, ClockArgs{.drift_ppm = e.ppm}); },
+      [&](const ClockJumped& e) {
+        add(record, Verb::jump,
+            ClockArgs{.jump_ms = e.by.value / scenario::kNanosecondsPerMs,
+                      .jump_ns = e.by.value % scenario::kNanosecondsPerMs});
+      },
+      [](const auto&) {}};
+  std::visit(add_step, record.what);
   add_to_node(world, record);
   add_to_disk(world, record);
-  add_to_clock(record);
-  if (const auto* request = std::get_if<RequestArrived>(&record.what)) {
-    add_request(world, record, *request);
-  }
-  if (const auto* left = std::get_if<ClientLeft>(&record.what)) {
-    add_leaving(world, record, left->connection);
-  }
+  if (reads_ == Reads::by_hand) note_reads_asked(record);
 }
 
 /// What stops or changes a node.
@@ -153,15 +142,9 @@ void Recorder::add_to_node(const World& world, const StepRecord& record) {
 }
 
 void Recorder::add_to_disk(const World& world, const StepRecord& record) {
-  if (const auto* filled = std::get_if<DiskFilled>(&record.what)) {
-    add(record, filled->over ? Verb::free : Verb::fill);
-  }
   if (const auto* rot = std::get_if<DiskRotted>(&record.what)) {
     add(record, Verb::rot,
         DamageArgs{.file = bitcask::file_name(rot->file), .offset = rot->offset});
-  }
-  if (const auto* blemished = std::get_if<DiskBlemished>(&record.what)) {
-    add_blemish(record, *blemished);
   }
   if (const auto* range = std::get_if<RangeDamaged>(&record.what)) {
     constexpr std::array kVerbs{Verb::zero_range, Verb::stale_range, Verb::truncate_file};
@@ -173,17 +156,6 @@ void Recorder::add_to_disk(const World& world, const StepRecord& record) {
   }
   if (const auto* lost = std::get_if<FileLost>(&record.what)) {
     add(record, Verb::lose_file, DamageArgs{.file = bitcask::file_name(lost->file)});
-  }
-}
-
-void Recorder::add_to_clock(const StepRecord& record) {
-  if (const auto* jumped = std::get_if<ClockJumped>(&record.what)) {
-    add(record, Verb::jump,
-        ClockArgs{.jump_ms = jumped->by.value / scenario::kNanosecondsPerMs,
-                  .jump_ns = jumped->by.value % scenario::kNanosecondsPerMs});
-  }
-  if (const auto* drift = std::get_if<DriftChanged>(&record.what)) {
-    add(record, Verb::drift, ClockArgs{.drift_ppm = drift->ppm});
   }
 }
 
@@ -262,7 +234,9 @@ void Recorder::add_disk_op(const StepRecord& record, const DiskOpFinished& done)
 }
 
 void Recorder::add_blemish(const StepRecord& record, const DiskBlemished& blemished) {
-  const Verb verb = verb_of(blemished.kind);
+  constexpr std::array kVerbs{Verb::bad_sector, Verb::stale_read, Verb::misdirected_read,
+                              Verb::misdirected_write};
+  const Verb verb = kVerbs.at(static_cast<std::size_t>(blemished.kind));
   auto& damage = add(record, verb).args<DamageArgs>();
   damage.file = bitcask::file_name(blemished.file);
   damage.offset = blemished.offset;

@@ -10,6 +10,7 @@
 
 #include <map>
 #include <set>
+#include <tuple>
 #include <vector>
 
 #include "sim/scenario/run/run.hpp"
@@ -74,7 +75,6 @@ class Recorder final : public scenario::Watcher {
   void move_before(std::size_t step, EventId cause);
   void add_to_node(const World& world, const StepRecord& record);
   void add_to_disk(const World& world, const StepRecord& record);
-  void add_to_clock(const StepRecord& record);
   void add_crash(const World& world, const StepRecord& record, scenario::Verb verb);
   void add_request(const World& world, const StepRecord& record, const RequestArrived& request);
   void add_leaving(const World& world, const StepRecord& record, u64 connection);
@@ -97,13 +97,7 @@ class Recorder final : public scenario::Watcher {
     u64 offset = 0;
   };
   std::map<NodeId, std::vector<Asked>> asked_;  // reads that are under way, the oldest first
-  struct Kind {
-    NodeId from;
-    NodeId to;
-    std::string name;
-    friend auto operator<=>(const Kind&, const Kind&) = default;
-  };
-  std::map<Kind, u64> counts_;
+  std::map<std::tuple<NodeId, NodeId, std::string>, u64> counts_;  // by sender, receiver and kind
   std::set<std::string> datagram_kinds_;
   std::size_t before_healing_ = SIZE_MAX;
 };

@@ -32,11 +32,9 @@ void release_disk_partly(Smallest& best, u32 node) {
 }
 
 bool may_lose_order(const Smallest& best) {
-  const scenario::Scenario& schedule = best->scenario;
   if (best.size() <= kStepsFew) return false;
   if (!best->options.system->tuning().shrinks_order) return false;
-  return !schedule.by_hand.empty() ||
-         std::ranges::count(schedule.script, scenario::Verb::by_hand, &scenario::Step::verb) != 0;
+  return !best->scenario.by_hand.empty() || count_steps(*best, scenario::Verb::by_hand) != 0;
 }
 
 }  // namespace
@@ -58,7 +56,7 @@ void release_disks(Smallest& best) {
     return;
   }
   for (u32 node = 1; node <= best->scenario.nodes && !best.exhausted(); ++node) {
-    if (!drives_disk(*best, node)) continue;
+    if (count_finishes(*best, node) == 0) continue;
     if (best.attempt("disks", {with_disk_by_itself(*best, node, false),
                                with_disk_by_itself(*best, node, true)})) {
       continue;
@@ -71,7 +69,7 @@ void release_timers(Smallest& best) {
   constexpr u64 kWakesMany = 16;
   const bool is_stuck = best.failure().kind == ViolationKind::liveness;
   if (!is_stuck && !best->options.system->tuning().shrinks_timers) return;
-  if (count_wakes(*best) < kWakesMany) return;
+  if (count_steps(*best, scenario::Verb::wake) < kWakesMany) return;
   std::vector<Recording> candidates{with_timers_from(*best, 0)};
   for (std::size_t from = 1; from < best.size(); from *= 2) {
     candidates.push_back(with_timers_from(*best, from));

@@ -24,9 +24,8 @@ void renumber(NodeRef& ref, u32 gone) {
   if (ref.number > gone) ref.number -= 1;
 }
 
-Recording without_node(const Recording& recording, u32 node) {
-  Recording smaller = recording;
-  Scenario& scenario = smaller.scenario;
+Recording without_node(Recording recording, u32 node) {
+  Scenario& scenario = recording.scenario;
   std::erase_if(scenario.script, [&](const Step& step) { return touches(step, node); });
   for (Step& step : scenario.script) {
     for (NodeRef& ref : step.nodes) renumber(ref, node);
@@ -46,11 +45,11 @@ Recording without_node(const Recording& recording, u32 node) {
     scenario.versions.erase(scenario.versions.begin() + static_cast<std::ptrdiff_t>(node - 1));
   }
   scenario.nodes -= 1;
-  smaller.options.nodes = scenario.nodes;
-  if (u32& founders = smaller.options.node.founders; node <= founders) founders -= 1;
-  smaller.options.start = scenario.start;
-  smaller.options.versions = scenario.versions;
-  return smaller;
+  recording.options.nodes = scenario.nodes;
+  if (u32& founders = recording.options.node.founders; node <= founders) founders -= 1;
+  recording.options.start = scenario.start;
+  recording.options.versions = scenario.versions;
+  return recording;
 }
 
 bool is_between(const Step& step, const scenario::LinkRef& link) {
@@ -85,19 +84,17 @@ std::vector<std::string> kinds_of_steps(const Recording& recording) {
   return kinds;
 }
 
-Recording without_kind(const Recording& recording, std::string_view kind) {
-  Recording shorter = recording;
-  std::erase_if(shorter.scenario.script,
+Recording without_kind(Recording recording, std::string_view kind) {
+  std::erase_if(recording.scenario.script,
                 [&](const Step& step) { return std::ranges::count(kinds_of(step), kind) != 0; });
-  return shorter;
+  return recording;
 }
 
-Recording without_steps(const Recording& recording, std::size_t from, std::size_t to) {
-  Recording shorter = recording;
-  auto& script = shorter.scenario.script;
+Recording without_steps(Recording recording, std::size_t from, std::size_t to) {
+  auto& script = recording.scenario.script;
   script.erase(script.begin() + static_cast<std::ptrdiff_t>(from),
                script.begin() + static_cast<std::ptrdiff_t>(to));
-  return shorter;
+  return recording;
 }
 
 void remove_steps_but_their_waits(Recording& recording, std::span<const std::size_t> steps) {
@@ -119,13 +116,12 @@ void remove_steps_but_their_waits(Recording& recording, std::span<const std::siz
   recording.scenario.script = std::move(kept);
 }
 
-Recording without_waits(const Recording& recording, std::size_t from, std::size_t to) {
-  Recording hasty = recording;
+Recording without_waits(Recording recording, std::size_t from, std::size_t to) {
   for (std::size_t at = from; at < to; ++at) {
-    hasty.scenario.script[at].not_before = VirtualTime{};
-    hasty.scenario.script[at].after = Duration{0};
+    recording.scenario.script[at].not_before = VirtualTime{};
+    recording.scenario.script[at].after = Duration{0};
   }
-  return hasty;
+  return recording;
 }
 
 std::vector<Recording> smaller_clusters(const Recording& recording) {
@@ -150,9 +146,8 @@ std::optional<Recording> with_exchange_at(const Recording& recording, std::size_
   Recording shorter = recording;
   auto& steps = shorter.scenario.script;
   steps.resize(at);
-  Step exchange = step_of(Verb::exchange, link.from.number, first.not_before);
-  exchange.nodes.push_back(link.to);
-  steps.push_back(std::move(exchange));
+  steps.push_back(step_of(Verb::exchange, link.from.number, first.not_before));
+  steps.back().nodes.push_back(link.to);
   std::size_t next = at + 1;
   for (; next < script.size() && script[next].verb == Verb::deliver; ++next) {
     if (!is_between(script[next], link)) steps.push_back(script[next]);
@@ -191,70 +186,61 @@ std::vector<Recording> coarser_within(const Recording& recording, std::size_t fr
   return coarser;
 }
 
-Recording with_wakes_if_due(const Recording& recording) {
-  Recording patient = recording;
-  for (Step& step : patient.scenario.script) {
+Recording with_wakes_if_due(Recording recording) {
+  for (Step& step : recording.scenario.script) {
     if (auto* wake = step.args_if<WakeArgs>()) wake->if_due = true;
   }
-  return patient;
+  return recording;
 }
 
-Recording without_early_wakes(const Recording& recording,
-                              std::span<const std::size_t> passed_over) {
-  Recording fewer = recording;
-  auto& script = fewer.scenario.script;
+Recording without_early_wakes(Recording recording, std::span<const std::size_t> passed_over) {
+  auto& script = recording.scenario.script;
   for (const std::size_t at : passed_over) {
     if (script[at].verb == Verb::wake) script[at].set_verb(Verb::none);
   }
   std::erase_if(script, [](const Step& step) { return step.verb == Verb::none; });
-  return fewer;
+  return recording;
 }
 
-Recording with_all_under_way_at(const Recording& recording, std::size_t at) {
-  Recording changed = recording;
-  changed.scenario.script[at].args<CrashArgs>().in_flight_lane.clear();
-  return changed;
+Recording with_all_under_way_at(Recording recording, std::size_t at) {
+  recording.scenario.script[at].args<CrashArgs>().in_flight_lane.clear();
+  return recording;
 }
 
-Recording with_nothing_under_way(const Recording& recording) {
-  Recording changed = recording;
-  for (Step& step : changed.scenario.script) {
+Recording with_nothing_under_way(Recording recording) {
+  for (Step& step : recording.scenario.script) {
     if (auto* crash = step.args_if<CrashArgs>()) crash->in_flight_lane.clear();
   }
-  changed.scenario.under_way = changed.options.disk.waiting_is_under_way = false;
-  return changed;
+  recording.scenario.under_way = recording.options.disk.waiting_is_under_way = false;
+  return recording;
 }
 
-Recording without_upgrades(const Recording& recording) {
-  Recording changed = recording;
-  for (Step& step : changed.scenario.script) {
+Recording without_upgrades(Recording recording) {
+  for (Step& step : recording.scenario.script) {
     if (step.verb != Verb::upgrade) continue;
     step.verb = Verb::crash;
     step.args<CrashArgs>().version = 0;
   }
-  return changed;
+  return recording;
 }
 
-Recording without_starting_versions(const Recording& recording) {
-  Recording changed = recording;
-  changed.scenario.versions.clear();
-  changed.options.versions.clear();
-  return changed;
+Recording without_starting_versions(Recording recording) {
+  recording.scenario.versions.clear();
+  recording.options.versions.clear();
+  return recording;
 }
 
-Recording with_leader_asked(const Recording& recording, std::size_t from, std::size_t to) {
-  Recording changed = recording;
+Recording with_leader_asked(Recording recording, std::size_t from, std::size_t to) {
   for (std::size_t at = from; at < to; ++at) {
-    Step& step = changed.scenario.script[at];
+    Step& step = recording.scenario.script[at];
     if (step.verb == Verb::propose) step.nodes.clear();
   }
-  return changed;
+  return recording;
 }
 
-Recording with_campaign_at(const Recording& recording, std::size_t at) {
-  Recording changed = recording;
-  changed.scenario.script[at].set_verb(Verb::campaign);
-  return changed;
+Recording with_campaign_at(Recording recording, std::size_t at) {
+  recording.scenario.script[at].set_verb(Verb::campaign);
+  return recording;
 }
 
 }  // namespace snowflk::sim::search

@@ -12,34 +12,34 @@
 namespace snowflk::sim::search {
 
 /// Without steps [from, to).
-Recording without_steps(const Recording& recording, std::size_t from, std::size_t to);
+Recording without_steps(Recording recording, std::size_t from, std::size_t to);
 /// Removes these steps, which are in ascending order. Each one's wait goes to the step after it.
 void remove_steps_but_their_waits(Recording& recording, std::span<const std::size_t> steps);
 /// The kinds of steps of which the script has several, the most frequent first. A kind is a verb,
 /// the name of a command, or the type of a message.
 std::vector<std::string> kinds_of_steps(const Recording& recording);
-Recording without_kind(const Recording& recording, std::string_view kind);
+Recording without_kind(Recording recording, std::string_view kind);
 /// Steps [from, to) wait for nothing.
-Recording without_waits(const Recording& recording, std::size_t from, std::size_t to);
+Recording without_waits(Recording recording, std::size_t from, std::size_t to);
 
 /// The disk of `node` works by itself. With `holds`, it is held after the last operation that was
 /// done before a crash, so that the crash still interrupts the next one.
 Recording with_disk_by_itself(const Recording& recording, u32 node, bool holds);
 /// The disk of `node` works by itself up to step `from`, and by hand from there on.
-Recording with_disk_held_from(const Recording& recording, u32 node, std::size_t from);
+Recording with_disk_held_from(Recording recording, u32 node, std::size_t from);
 /// The disk of `node` works by itself from step `from` on.
-Recording with_disk_released_from(const Recording& recording, u32 node, std::size_t from);
+Recording with_disk_released_from(Recording recording, u32 node, std::size_t from);
 /// All disks work by themselves.
-Recording with_disks_by_themselves(const Recording& recording, bool holds);
+Recording with_disks_by_themselves(Recording recording, bool holds);
 /// Successive `finish` steps of a disk become one step that finishes all that waits there.
 Recording with_all_finished(const Recording& recording);
 /// The same only for the steps that begin at `at`; nothing if there is only one.
 std::optional<Recording> with_finishes_at(const Recording& recording, std::size_t at);
 /// In steps [from, to) the next read fails, whatever it reads, and a short read returns one byte.
 /// The place of a value on disk depends on everything that was written before it.
-Recording with_any_reads(const Recording& recording, std::size_t from, std::size_t to);
+Recording with_any_reads(Recording recording, std::size_t from, std::size_t to);
 /// If the script begins by releasing all disks, by_hand names no disks instead.
-Recording without_idle_releases(const Recording& recording);
+Recording without_idle_releases(Recording recording);
 
 /// Clusters without one of the nodes, the last first; then clusters without two.
 std::vector<Recording> smaller_clusters(const Recording& recording);
@@ -50,11 +50,11 @@ std::vector<Recording> quieter_worlds(const Recording& recording);
 /// The election times as in a quiet world; then each other option of the nodes by itself.
 std::vector<Recording> quieter_nodes(const Recording& recording);
 /// At most one entry per message. Long values have that effect too, but make a long scenario.
-Recording with_an_entry_a_message(const Recording& recording);
+Recording with_an_entry_a_message(Recording recording);
 
 /// Nodes keep almost no values in memory, so a few values are enough to make them read from disk.
 /// Nothing: the cache is that small already.
-std::optional<Recording> with_a_small_cache(const Recording& recording);
+std::optional<Recording> with_a_small_cache(Recording recording);
 
 /// One `exchange` replaces the delivery at `at` and those that follow between the same two nodes,
 /// up to the next step of another kind. Nothing: the script would not be shorter.
@@ -66,11 +66,11 @@ std::optional<Recording> with_exchange_at(const Recording& recording, std::size_
 std::vector<Recording> coarser_within(const Recording& recording, std::size_t from, std::size_t to);
 
 /// In steps [from, to) the keys and values that clients send are cut to `bytes`.
-Recording with_short_words(const Recording& recording, std::size_t from, std::size_t to,
+Recording with_short_words(Recording recording, std::size_t from, std::size_t to,
                            std::size_t bytes);
 
 /// Clients send their commands without a session.
-Recording without_sessions(const Recording& recording);
+Recording without_sessions(Recording recording);
 /// Removes the command at `at`. The tokens of later transactions then name the entry before.
 /// Nothing if that step is no command, or if no token follows.
 std::optional<Recording> without_write_before_tokens(const Recording& recording, std::size_t at);
@@ -80,22 +80,22 @@ Recording with_nothing_by_hand(const Recording& recording);
 /// At the end of the script, the compaction runs by itself.
 Recording with_compaction(const Recording& recording, std::size_t at);
 /// Each command has a client of its own.
-Recording with_separate_clients(const Recording& recording);
+Recording with_separate_clients(Recording recording);
 /// For the commands of a user's type: a number or a text is replaced everywhere by a simpler one.
 /// After that, fewer commands may do.
 std::vector<Recording> simpler_arguments(const Recording& recording);
 
 /// A wake that comes before the node's deadline is skipped.
-Recording with_wakes_if_due(const Recording& recording);
+Recording with_wakes_if_due(Recording recording);
 /// Without the wakes among the skipped steps `passed_over`. All other wakes wake the node, due or
 /// not. REQUIRES: no step has `after`.
-Recording without_early_wakes(const Recording& recording, std::span<const std::size_t> passed_over);
+Recording without_early_wakes(Recording recording, std::span<const std::size_t> passed_over);
 
 /// Reads take no time.
-Recording with_reads_by_themselves(const Recording& recording);
+Recording with_reads_by_themselves(Recording recording);
 
 /// Streams open and break by themselves, and that takes no time.
-Recording with_streams_by_themselves(const Recording& recording);
+Recording with_streams_by_themselves(Recording recording);
 
 /// Before step `until`, "messages" or "reads" need no steps. From there on they are by hand again.
 Recording with_free_start(const Recording& recording, std::string_view what, std::size_t until);
@@ -109,19 +109,19 @@ Recording with_silent_nodes_down(const Recording& recording);
 Recording with_timers_from(const Recording& recording, std::size_t from);
 
 /// When the node crashes at `at`, all that waits on its held disk is under way.
-Recording with_all_under_way_at(const Recording& recording, std::size_t at);
+Recording with_all_under_way_at(Recording recording, std::size_t at);
 /// When a node crashes, what waits on its held disk has not begun.
-Recording with_nothing_under_way(const Recording& recording);
+Recording with_nothing_under_way(Recording recording);
 
 /// Upgrades become crashes: the nodes start again in the version that they had.
-Recording without_upgrades(const Recording& recording);
+Recording without_upgrades(Recording recording);
 /// All nodes start in the version of this build.
-Recording without_starting_versions(const Recording& recording);
+Recording without_starting_versions(Recording recording);
 
 /// In steps [from, to) clients send their commands to the leader.
-Recording with_leader_asked(const Recording& recording, std::size_t from, std::size_t to);
+Recording with_leader_asked(Recording recording, std::size_t from, std::size_t to);
 
 /// The deadline at `at` is an election timeout. REQUIRES: step `at` is a wake.
-Recording with_campaign_at(const Recording& recording, std::size_t at);
+Recording with_campaign_at(Recording recording, std::size_t at);
 
 }  // namespace snowflk::sim::search

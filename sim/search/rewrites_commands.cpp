@@ -45,12 +45,11 @@ void for_each_argument(Script& script, const Visit& visit) {
 
 }  // namespace
 
-Recording with_short_words(const Recording& recording, std::size_t from, std::size_t to,
+Recording with_short_words(Recording recording, std::size_t from, std::size_t to,
                            std::size_t bytes) {
   constexpr std::size_t kNameBytesMax = 20;  // of an option, a number, or a part of a transaction
   const kv::Service& service = kv::service_of(recording.options.type);
-  Recording changed = recording;
-  for (scenario::Step& step : std::span{changed.scenario.script}.subspan(from, to - from)) {
+  for (scenario::Step& step : std::span{recording.scenario.script}.subspan(from, to - from)) {
     if (!is_of_client(step)) continue;
     for (const std::size_t spared : {bytes, kNameBytesMax}) {
       std::vector<std::string> words = step.args<RequestArgs>().command;
@@ -63,25 +62,23 @@ Recording with_short_words(const Recording& recording, std::size_t from, std::si
       break;
     }
   }
-  return changed;
+  return recording;
 }
 
-Recording with_separate_clients(const Recording& recording) {
-  Recording changed = recording;
-  for (scenario::Step& step : changed.scenario.script) {
+Recording with_separate_clients(Recording recording) {
+  for (scenario::Step& step : recording.scenario.script) {
     if (auto* request = step.args_if<RequestArgs>()) request->client = 0;
   }
-  return changed;
+  return recording;
 }
 
-Recording without_sessions(const Recording& recording) {
-  Recording plain = recording;
-  for (scenario::Step& step : plain.scenario.script) {
+Recording without_sessions(Recording recording) {
+  for (scenario::Step& step : recording.scenario.script) {
     if (step.verb != scenario::Verb::propose) continue;
     auto& words = step.args<RequestArgs>().command;
     words.erase(words.begin(), words.begin() + static_cast<std::ptrdiff_t>(wrapping_of(words)));
   }
-  return plain;
+  return recording;
 }
 
 std::optional<Recording> without_write_before_tokens(const Recording& recording, std::size_t at) {

@@ -93,9 +93,8 @@ Recording with_disk_by_itself(const Recording& recording, u32 node, bool holds) 
   return changed;
 }
 
-Recording with_disk_held_from(const Recording& recording, u32 node, std::size_t from) {
-  Recording changed = recording;
-  auto& script = changed.scenario.script;
+Recording with_disk_held_from(Recording recording, u32 node, std::size_t from) {
+  auto& script = recording.scenario.script;
   std::vector<Step> steps;
   steps.push_back(step_of(Verb::release_disk, node, VirtualTime{}));
   for (std::size_t at = 0; at < script.size(); ++at) {
@@ -107,47 +106,43 @@ Recording with_disk_held_from(const Recording& recording, u32 node, std::size_t 
     steps.push_back(script[at]);
   }
   script = std::move(steps);
-  return changed;
+  return recording;
 }
 
-Recording with_disk_released_from(const Recording& recording, u32 node, std::size_t from) {
-  Recording changed = recording;
-  auto& script = changed.scenario.script;
+Recording with_disk_released_from(Recording recording, u32 node, std::size_t from) {
+  auto& script = recording.scenario.script;
   std::vector<Step> steps{script.begin(), script.begin() + static_cast<std::ptrdiff_t>(from)};
   steps.push_back(step_of(Verb::release_disk, node, VirtualTime{}));
   for (std::size_t at = from; at < script.size(); ++at) add_with_free_disk(steps, script[at], node);
   script = std::move(steps);
-  return changed;
+  return recording;
 }
 
-Recording with_disks_by_themselves(const Recording& recording, bool holds) {
-  Recording changed = recording;
+Recording with_disks_by_themselves(Recording recording, bool holds) {
   for (u32 node = 1; node <= recording.scenario.nodes; ++node) {
-    changed = with_disk_by_itself(changed, node, holds);
+    recording = with_disk_by_itself(recording, node, holds);
   }
-  return changed;
+  return recording;
 }
 
-Recording with_any_reads(const Recording& recording, std::size_t from, std::size_t to) {
-  Recording changed = recording;
+Recording with_any_reads(Recording recording, std::size_t from, std::size_t to) {
   for (std::size_t at = from; at < to; ++at) {
-    auto* failure = changed.scenario.script[at].args_if<FailArgs>();
+    auto* failure = recording.scenario.script[at].args_if<FailArgs>();
     if (failure == nullptr || failure->operation != name_of(DiskActionKind::read)) continue;
     *failure = {.operation = failure->operation, .length = std::min<u64>(failure->length, 1)};
   }
-  return changed;
+  return recording;
 }
 
-Recording without_idle_releases(const Recording& recording) {
-  Recording changed = recording;
-  auto& script = changed.scenario.script;
+Recording without_idle_releases(Recording recording) {
+  auto& script = recording.scenario.script;
   const auto first_other = std::ranges::find_if(
       script, [](const Step& step) { return step.verb != Verb::release_disk; });
   const auto released = static_cast<std::size_t>(first_other - script.begin());
-  if (released < changed.scenario.nodes) return recording;
+  if (released < recording.scenario.nodes) return recording;
   script.erase(script.begin(), first_other);
-  std::erase(changed.scenario.by_hand, "disks");
-  return changed;
+  std::erase(recording.scenario.by_hand, "disks");
+  return recording;
 }
 
 Recording with_all_finished(const Recording& recording) {

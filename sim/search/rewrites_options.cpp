@@ -5,23 +5,6 @@
 #include "sim/search/rewrites.hpp"
 
 namespace snowflk::sim::search {
-namespace {
-
-/// Sets each number in the options of the nodes, one at a time, to that of `quiet`. Skips options
-/// that would be invalid.
-void add_quieter_numbers(const Recording& recording, const WorldOptions& quiet,
-                         std::vector<Recording>& quieter) {
-  const auto add = [&](const auto& field) {
-    Recording changed = recording;
-    auto& number = changed.options.node.*field.member;
-    if (number == quiet.node.*field.member) return;
-    number = quiet.node.*field.member;
-    if (!invalid(changed.options)) quieter.push_back(std::move(changed));
-  };
-  with_fields<NodeTimes>([&](const auto&... fields) { (add(fields), ...); });
-}
-
-}  // namespace
 
 std::vector<Recording> quieter_worlds(const Recording& recording) {
   const WorldOptions quiet = scenario::quiet_options(recording.scenario);
@@ -45,22 +28,27 @@ std::vector<Recording> quieter_nodes(const Recording& recording) {
   timed.election_timeout_min = quiet.node.election_timeout_min;
   timed.election_timeout_max = quiet.node.election_timeout_max;
   timed.heartbeat_interval = quiet.node.heartbeat_interval;
-  add_quieter_numbers(recording, quiet, quieter);
+  const auto add = [&](const auto& field) {
+    Recording changed = recording;
+    auto& number = changed.options.node.*field.member;
+    if (number == quiet.node.*field.member) return;
+    number = quiet.node.*field.member;
+    if (!invalid(changed.options)) quieter.push_back(std::move(changed));
+  };
+  with_fields<NodeTimes>([&](const auto&... fields) { (add(fields), ...); });
   return quieter;
 }
 
-Recording with_an_entry_a_message(const Recording& recording) {
-  Recording changed = recording;
-  changed.options.node.entries_per_message_max = 1;
-  return changed;
+Recording with_an_entry_a_message(Recording recording) {
+  recording.options.node.entries_per_message_max = 1;
+  return recording;
 }
 
-std::optional<Recording> with_a_small_cache(const Recording& recording) {
+std::optional<Recording> with_a_small_cache(Recording recording) {
   constexpr u64 kSmall = 1024;
   if (recording.options.node.value_cache_bytes <= kSmall) return std::nullopt;
-  Recording changed = recording;
-  changed.options.node.value_cache_bytes = kSmall;
-  return changed;
+  recording.options.node.value_cache_bytes = kSmall;
+  return recording;
 }
 
 }  // namespace snowflk::sim::search

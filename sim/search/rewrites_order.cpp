@@ -57,21 +57,19 @@ void insert_by_hand(Recording& recording, std::size_t at, std::vector<std::strin
 
 }  // namespace
 
-Recording with_reads_by_themselves(const Recording& recording) {
-  Recording changed = recording;
-  std::erase(changed.scenario.by_hand, "reads");
-  std::erase_if(changed.scenario.script,
+Recording with_reads_by_themselves(Recording recording) {
+  std::erase(recording.scenario.by_hand, "reads");
+  std::erase_if(recording.scenario.script,
                 [](const Step& step) { return step.verb == Verb::finish_read; });
-  return changed;
+  return recording;
 }
 
-Recording with_streams_by_themselves(const Recording& recording) {
-  Recording changed = recording;
-  std::erase(changed.scenario.by_hand, "streams");
-  std::erase_if(changed.scenario.script, [](const Step& step) {
+Recording with_streams_by_themselves(Recording recording) {
+  std::erase(recording.scenario.by_hand, "streams");
+  std::erase_if(recording.scenario.script, [](const Step& step) {
     return step.verb == Verb::stream_up || step.verb == Verb::stream_down;
   });
-  return changed;
+  return recording;
 }
 
 Recording with_free_start(const Recording& recording, std::string_view what, std::size_t until) {

@@ -55,6 +55,11 @@ class Shrinker {
   [[nodiscard]] std::size_t size() const { return best_.size(); }
   [[nodiscard]] bool exhausted() const { return best_.exhausted(); }
 
+  /// Adopts `candidate` if there is one and it fails alike.
+  bool offer(const std::optional<Recording>& candidate) {
+    return candidate && best_.adopt_first(1, [&](u64) { return *candidate; });
+  }
+
   /// Runs these passes, and skips the rest once the search has ended: for a long schedule, even
   /// making the candidates of a pass takes long.
   template <class... Pass>
@@ -148,9 +153,7 @@ class Shrinker {
       const std::size_t from = at[(at.size() - 1) * part / parts];
       const std::size_t to = at[(at.size() - 1) * (part + 1) / parts];
       if (from >= to) return;
-      const std::vector<Recording> coarser = coarser_within(*best_, from, to);
-      goes_on =
-          best_.adopt_first(coarser.size(), [&](u64 index) { return coarser[index]; }).has_value();
+      goes_on = best_.attempt("coarser steps", coarser_within(*best_, from, to));
     }
   }
 
@@ -193,7 +196,7 @@ class Shrinker {
 
   /// Tries a crash in place of an upgrade, and the same version for all nodes.
   void unify_versions() {
-    if (!has_versions(*best_)) return;
+    if (best_->scenario.versions.empty() && count_steps(*best_, Verb::upgrade) == 0) return;
     const Recording plain = without_upgrades(*best_);
     best_.attempt("one version",
                   {without_starting_versions(plain), plain, without_starting_versions(*best_)});
@@ -207,9 +210,7 @@ class Shrinker {
     best_.attempt_smaller("disks at once", {with_all_finished(*best_)});
     constexpr std::size_t kStepsMax = 500;  // Each place costs a run.
     for (std::size_t at = 0; at < size() && size() <= kStepsMax && !exhausted(); ++at) {
-      if (const auto shorter = with_finishes_at(*best_, at)) {
-        best_.adopt_first(1, [&](u64) { return *shorter; });
-      }
+      offer(with_finishes_at(*best_, at));
     }
     return size() < before;
   }
@@ -227,8 +228,7 @@ class Shrinker {
   void drop_nodes() {
     best_.begin("fewer nodes");
     while (best_->scenario.nodes > 1) {
-      const auto smaller = smaller_clusters(*best_);
-      if (!best_.adopt_first(smaller.size(), [&](u64 index) { return smaller[index]; })) break;
+      if (!best_.attempt("fewer nodes", smaller_clusters(*best_))) break;
     }
   }
 
@@ -252,9 +252,7 @@ class Shrinker {
   void drop_writes_before_tokens() {
     best_.begin("fewer steps");
     for (std::size_t at = size(); at > 0 && !exhausted(); at = std::min(at - 1, size())) {
-      if (const auto shorter = without_write_before_tokens(*best_, at - 1)) {
-        best_.adopt_first(1, [&](u64) { return *shorter; });
-      }
+      offer(without_write_before_tokens(*best_, at - 1));
     }
   }
 
@@ -266,7 +264,7 @@ class Shrinker {
   }
 
   /// Rewrites the whole script at once, or else each applicable step, from the last to the first.
-  void rewrite_all_or_each(Recording (*rewrite)(const Recording&, std::size_t from, std::size_t to),
+  void rewrite_all_or_each(Recording (*rewrite)(Recording, std::size_t from, std::size_t to),
                            bool (*applies)(const Step&)) {
     if (best_.adopt_first(1, [&](u64) { return rewrite(*best_, 0, size()); })) return;
     for (std::size_t at = size(); at > 0 && !exhausted(); --at) {
@@ -287,8 +285,7 @@ class Shrinker {
 
   void shrink_caches() {
     best_.begin("small caches");
-    const auto small = with_a_small_cache(*best_);
-    if (small && best_.adopt_first(1, [&](u64) { return *small; })) shorten_words();
+    if (offer(with_a_small_cache(*best_))) shorten_words();
   }
 
   /// Sets each number in a node's options to that of a quiet world, if the failure allows it.
@@ -342,16 +339,13 @@ class Shrinker {
     const std::size_t before = size();
     bool changed = false;
     for (std::size_t at = 0; at < size() && !exhausted(); ++at) {
-      if (const auto shorter = with_exchange_at(*best_, at)) {
-        changed |= best_.adopt_first(1, [&](u64) { return *shorter; }).has_value();
-      }
+      changed |= offer(with_exchange_at(*best_, at));
     }
     changed |= finish_all();
     drop_writes_before_tokens();
     for (std::size_t at = 0; at < size() && !exhausted(); ++at) {
       if (best_->scenario.script[at].verb != Verb::wake) continue;
-      changed |=
-          best_.adopt_first(1, [&](u64) { return with_campaign_at(*best_, at); }).has_value();
+      changed |= offer(with_campaign_at(*best_, at));
     }
     release_disks(best_);
     drop_nodes();

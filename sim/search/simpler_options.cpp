@@ -1,6 +1,5 @@
 #include "sim/search/simpler_options.hpp"
 
-#include <tuple>
 #include <type_traits>
 #include <utility>
 #include <vector>
@@ -12,26 +11,6 @@
 namespace snowflk::sim::search {
 namespace {
 
-template <auto kGroup>
-using GroupOf = std::remove_cvref_t<decltype(std::declval<WorldOptions>().*kGroup)>;
-
-template <auto kGroup, std::size_t kField>
-constexpr auto field_at() {
-  return with_fields<GroupOf<kGroup>>(
-      [](const auto&... field) { return std::get<kField>(std::tuple{field...}); });
-}
-
-/// Resets all options of a group, or one of them, to the default: off.
-template <auto kGroup>
-void reset_group(WorldOptions& options) {
-  options.*kGroup = GroupOf<kGroup>{};
-}
-template <auto kGroup, std::size_t kField>
-void reset_field(WorldOptions& options) {
-  constexpr auto kReset = field_at<kGroup, kField>();
-  options.*kGroup.*kReset.member = GroupOf<kGroup>{}.*kReset.member;
-}
-
 /// Clocks that are not synchronized would add an error.
 void reset_clocks(WorldOptions& options) {
   const bool synchronized = options.clock.synchronized;
@@ -39,23 +18,19 @@ void reset_clocks(WorldOptions& options) {
   options.clock.synchronized = synchronized;
 }
 
-template <auto kGroup, std::size_t kField>
-void add_field(std::vector<Disturbance>& all) {
-  const auto add = [&]<class Member>(const Field<GroupOf<kGroup>, Member>& field) {
-    if (!scenario::brings_faults<Member>(field.name)) return;
-    all.push_back({scenario::fault_name(field.name), reset_field<kGroup, kField>});
-  };
-  add(field_at<kGroup, kField>());
-}
-
 /// From the last to the first: the newest classes of faults make the schedules that are hardest to
 /// read, so they are switched off first.
-template <auto kGroup>
-void add_fields(std::vector<Disturbance>& all) {
-  constexpr std::size_t kCount = kFieldCount<GroupOf<kGroup>>;
-  [&]<std::size_t... kAt>(std::index_sequence<kAt...>) {
-    (add_field<kGroup, kCount - 1 - kAt>(all), ...);
-  }(std::make_index_sequence<kCount>{});
+template <class Group>
+void add_fields(Group WorldOptions::* group, std::vector<Disturbance>& all) {
+  const auto first = std::ssize(all);
+  const auto add = [&]<class Member>(const Field<Group, Member>& field) {
+    if (!scenario::brings_faults<Member>(field.name)) return;
+    const auto reset = [group, member = field.member](WorldOptions& options) {
+      options.*group.*member = Group{}.*member;
+    };
+    all.insert(all.begin() + first, Disturbance{scenario::fault_name(field.name), reset});
+  };
+  with_fields<Group>([&](const auto&... field) { (add(field), ...); });
 }
 
 std::vector<Disturbance> all_disturbances() {
@@ -64,11 +39,11 @@ std::vector<Disturbance> all_disturbances() {
   all.push_back(
       {"connection_trial", [](WorldOptions& options) { options.node.connection_trial = false; }});
   // Before the faults: a schedule that relies on a full disk needs long words.
-  add_fields<&WorldOptions::disk>(all);
-  add_fields<&WorldOptions::faults>(all);
-  all.push_back({"network", reset_group<&WorldOptions::network>});
-  add_fields<&WorldOptions::network>(all);
-  all.push_back({"node", reset_group<&WorldOptions::node>});
+  add_fields(&WorldOptions::disk, all);
+  add_fields(&WorldOptions::faults, all);
+  all.push_back({"network", [](WorldOptions& options) { options.network = NetworkOptions{}; }});
+  add_fields(&WorldOptions::network, all);
+  all.push_back({"node", [](WorldOptions& options) { options.node = NodeTimes{}; }});
   all.push_back({"drift", reset_clocks});
   return all;
 }

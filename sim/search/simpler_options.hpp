@@ -1,6 +1,7 @@
 // Finds which drawn faults a failure needs: runs the same seed with classes of faults switched off.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <span>
 #include <string_view>
@@ -14,7 +15,7 @@ namespace snowflk::sim::search {
 /// streams, so switching one off does not change what the others draw.
 struct Disturbance {
   std::string_view name;  // "loss", "pause": as reports of runs name it
-  void (*switch_off)(WorldOptions& options);
+  std::function<void(WorldOptions&)> switch_off;
 };
 std::span<const Disturbance> disturbances();
 

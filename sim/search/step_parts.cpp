@@ -21,25 +21,15 @@ u64 count_finishes(const Recording& recording, u32 node) {
   }));
 }
 
-bool drives_disk(const Recording& recording, u32 node) {
-  return count_finishes(recording, node) > 0;
-}
-
 bool drives_disks(const Recording& recording) {
   for (u32 node = 1; node <= recording.scenario.nodes; ++node) {
-    if (drives_disk(recording, node)) return true;
+    if (count_finishes(recording, node) > 0) return true;
   }
   return false;
 }
 
-bool has_versions(const Recording& recording) {
-  return !recording.scenario.versions.empty() ||
-         std::ranges::find(recording.scenario.script, Verb::upgrade, &Step::verb) !=
-             recording.scenario.script.end();
-}
-
-u64 count_wakes(const Recording& recording) {
-  return static_cast<u64>(std::ranges::count(recording.scenario.script, Verb::wake, &Step::verb));
+u64 count_steps(const Recording& recording, Verb verb) {
+  return static_cast<u64>(std::ranges::count(recording.scenario.script, verb, &Step::verb));
 }
 
 std::vector<std::size_t> turns(const Recording& recording) {
@@ -54,8 +44,7 @@ std::vector<std::size_t> turns(const Recording& recording) {
 }
 
 bool has_by_hand(const Recording& recording, std::string_view what) {
-  const std::vector<std::string>& by_hand = recording.scenario.by_hand;
-  return std::ranges::find(by_hand, what) != by_hand.end();
+  return std::ranges::count(recording.scenario.by_hand, what) != 0;
 }
 
 }  // namespace snowflk::sim::search

@@ -41,12 +41,8 @@ bool touches(const scenario::Step& step, u32 node);
 
 /// The number of disk operations of `node` that the schedule completes by hand.
 u64 count_finishes(const Recording& recording, u32 node);
-bool drives_disk(const Recording& recording, u32 node);
+u64 count_steps(const Recording& recording, scenario::Verb verb);
 bool drives_disks(const Recording& recording);
-
-/// Whether a node starts with another version than ours, or changes to one.
-bool has_versions(const Recording& recording);
-u64 count_wakes(const Recording& recording);
 /// Whether the schedule drives `what` by hand from the beginning.
 bool has_by_hand(const Recording& recording, std::string_view what);
 

@@ -1,63 +1,30 @@
 #include "sim/search/trial.hpp"
 
-#include <fcntl.h>
-#include <unistd.h>
-
-#include <charconv>
 #include <string_view>
 
-#include <fmt/format.h>
-#include <fmt/ranges.h>
-
+#include "sim/base/workers.hpp"
 #include "sim/check/clients/judge_history.hpp"
+#include "sim/journal/pack.hpp"
 #include "sim/scenario/run/twice.hpp"
-#include "sim/workers/runner.hpp"
 
 namespace snowflk::sim::search {
 namespace {
 
 using scenario::RunResult;
 
-/// The result of a worker, one value per line. The sentence comes last because it may have several
-/// lines.
+/// The Trial that a worker sends to its parent.
 std::string encode(const RunResult& result) {
-  const Violation none;
-  const Violation& violation = result.violation ? *result.violation : none;
-  return fmt::format("{}\n{}\n{}\n{}\n{}\n{}\n{}\n{}", violation.property,
-                     static_cast<unsigned>(violation.kind), violation.rule, result.exceeds_model,
-                     result.events, result.steps_done, fmt::join(result.steps_passed_over, ","),
-                     violation.sentence);
-}
-
-std::string_view take_until(std::string_view& rest, char end) {
-  const auto at = rest.find(end);
-  const std::string_view taken = rest.substr(0, at);
-  rest = at == std::string_view::npos ? std::string_view{} : rest.substr(at + 1);
-  return taken;
-}
-
-u64 number_of(std::string_view digits) {
-  u64 number = 0;
-  std::from_chars(digits.data(), digits.data() + digits.size(), number);
-  return number;
-}
-
-Trial decode(std::string_view text) {
-  Trial trial;
-  trial.failure.property = take_until(text, '\n');
-  trial.failure.kind = static_cast<ViolationKind>(number_of(take_until(text, '\n')));
-  trial.failure.rule = take_until(text, '\n');
-  trial.failure.exceeds_model = take_until(text, '\n') == "true";
-  trial.events = number_of(take_until(text, '\n'));
-  trial.steps_done = number_of(take_until(text, '\n'));
-  std::string_view steps = take_until(text, '\n');
-  while (!steps.empty()) trial.passed_over.push_back(number_of(take_until(steps, ',')));
-  trial.failure.sentence = text;
-  return trial;
+  const Violation violation = result.violation.value_or(Violation{});
+  const Failure failure{.property = violation.property,
+                        .kind = violation.kind,
+                        .sentence = violation.sentence,
+                        .rule = violation.rule,
+                        .exceeds_model = result.exceeds_model};
+  return pack(Trial{failure, result.events, result.steps_done, result.steps_passed_over});
 }
 
 Trial trial_of(const SeedResult& result) {
-  if (result.status == RunStatus::finished) return decode(result.text);
+  if (result.status == RunStatus::finished) return unpack<Trial>(result.text);
   Trial trial;
   if (result.status == RunStatus::assertion) {
     // The place of an assertion changes with the code, so the expression alone is the property.
@@ -112,8 +79,7 @@ void Effort::run_each(u64 count, const std::function<std::string(u64)>& work,
   if (next == count) return;
   const auto workers = static_cast<u32>(std::min<u64>(jobs, count - next));
   const auto in_worker = [&](u64 seed) {
-    const int sink = std::exchange(is_quiet, false) ? ::open("/dev/null", O_WRONLY) : -1;
-    if (sink >= 0) ::dup2(sink, STDERR_FILENO);
+    if (std::exchange(is_quiet, false)) discard_stderr();
     return work(seed);
   };
   static_cast<void>(

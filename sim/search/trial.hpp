@@ -11,9 +11,9 @@
 #include <string_view>
 #include <vector>
 
+#include "sim/base/workers.hpp"
 #include "sim/scenario/run/run.hpp"
 #include "sim/search/recorder.hpp"
-#include "sim/workers/runner.hpp"
 
 namespace snowflk::sim::search {
 
@@ -34,6 +34,7 @@ struct Failure {
     return !none() && property == other.property && kind == other.kind && rule == other.rule &&
            sentence.ends_with(other.finding) && (!exceeds_model || other.exceeds_model);
   }
+  SNOWFLK_STATE(property, kind, sentence, rule, finding, exceeds_model);
 };
 
 /// What a run has shown.
@@ -42,6 +43,7 @@ struct Trial {
   u64 events = 0;  // this and the next two are 0 or empty after an assertion
   std::size_t steps_done = 0;
   std::vector<std::size_t> passed_over;
+  SNOWFLK_STATE(failure, events, steps_done, passed_over);
 };
 
 /// The resources and the progress of a search. All parts of a search share one Effort.
@@ -77,8 +79,6 @@ class Effort {
 class UntilStopped : public scenario::Watcher {
  public:
   explicit UntilStopped(Effort& effort) : effort_(&effort) {}
-  void event(const World&, const StepRecord&) override {}
-  void say(const World&, std::string_view) override {}
   [[nodiscard]] bool goes_on() const override;
 
  private:

@@ -4,12 +4,14 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
+#include "sim/base/workers.hpp"
+#include "sim/journal/pack.hpp"
 #include "sim/scenario/file/write.hpp"
 #include "sim/search/guarded_run.hpp"
 #include "sim/search/rewrites.hpp"
 #include "sim/search/shrink_script.hpp"
-#include "sim/workers/runner.hpp"
 
 namespace snowflk::sim::search {
 
@@ -24,55 +26,38 @@ void say_which(scenario::MessageArgs& message, const scenario::PickedMessage& pi
   message.number = message.newest ? 1 : picked.place;
 }
 
-/// Who leads when a run ends: "n3 leads term 2", one line for each.
-class Leaders final : public scenario::Watcher {
- public:
-  void event(const World&, const StepRecord&) override {}
-  void say(const World&, std::string_view) override {}
+/// The leaders at the end of a run.
+struct Leaders final : scenario::Watcher {
   void ended(const World& world) override {
     for (const NodeId node : world.nodes()) {
       const auto raft = world.is_up(node) ? world.raft(node) : std::nullopt;
       if (!raft || raft->role != raft::Role::leader) continue;
-      said_ += fmt::format("n{} leads term {}\n", node.value, raft->term.value);
+      found.push_back(fmt::format("n{} leads term {}", node.value, raft->term.value));
     }
   }
-  [[nodiscard]] std::string take() { return std::move(said_); }
-
- private:
-  std::string said_;
+  std::vector<std::string> found;
 };
 
 /// The leaders after the first N steps of the script, for each N from 0 to all of them. Empty where
 /// an assertion ends the run.
-std::vector<std::string> leaders_after_each(const Recording& recording, Effort& effort) {
+std::vector<std::vector<std::string>> leaders_after_each(const Recording& recording,
+                                                         Effort& effort) {
   const std::size_t steps = recording.scenario.script.size();
-  std::vector<std::string> leaders(steps + 1);
+  std::vector<std::vector<std::string>> leaders(steps + 1);
   const auto work = [&](u64 done) {
     Recording beginning = without_steps(recording, done, steps);
     beginning.scenario.heal = false;
     Leaders watcher;
     static_cast<void>(scenario::run_in(beginning.scenario, beginning.options, &watcher));
-    return watcher.take();
+    return pack(watcher.found);
   };
   const auto keep = [&](const SeedResult& result) {
-    if (result.status == RunStatus::finished) leaders[result.seed] = result.text;
+    if (result.status != RunStatus::finished) return true;
+    leaders[result.seed] = unpack<std::vector<std::string>>(result.text);
     return true;
   };
   effort.run_each(steps + 1, work, keep);
   return leaders;
-}
-
-/// The lines of `now` that are not among those of `before`, with a comma between two.
-std::string new_lines(std::string_view now, std::string_view before) {
-  std::string added;
-  while (!now.empty()) {
-    const std::string_view line = now.substr(0, now.find('\n') + 1);
-    now.remove_prefix(line.size());
-    if (before.find(line) != std::string_view::npos) continue;
-    if (!added.empty()) added += ", ";
-    added += line.substr(0, line.size() - 1);
-  }
-  return added;
 }
 
 Duration rounded_up(Duration wait, Duration unit) {
@@ -124,11 +109,12 @@ Recording with_leaders_named(const Recording& recording, Effort& effort) {
   auto& script = named.scenario.script;
   if (script.size() > kStepsMax) return named;
   effort.pass = "who leads";
-  const std::vector<std::string> leaders = leaders_after_each(recording, effort);
+  const auto leaders = leaders_after_each(recording, effort);
   if (effort.stopped()) return named;
   for (std::size_t at = 0; at < script.size(); ++at) {
-    const std::string added = new_lines(leaders[at + 1], leaders[at]);
-    if (!added.empty()) script[at].note = fmt::format("With this, {}.", added);
+    std::vector<std::string> added = leaders[at + 1];
+    for (const std::string& known : leaders[at]) std::erase(added, known);
+    if (!added.empty()) script[at].note = fmt::format("With this, {}.", fmt::join(added, ", "));
   }
   return named;
 }

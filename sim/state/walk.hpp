@@ -78,7 +78,7 @@ void walk(Visitor& visitor, const T& value);
 /// Defined in walk_node.cpp, so that this header need not include the parts of a node.
 void walk_node(Visitor& visitor, const node::Node& node);
 
-template <bool kIsState, class T>
+template <bool kIsState = true, class T>
 void walk_member(Visitor& visitor, std::string_view name, const T& member) {
   if constexpr (kIsState) {
     visitor.enter(name);
@@ -99,9 +99,7 @@ void walk_members(Visitor& visitor, const T& value) {
 
 template <class Row>
 void walk_elements(Visitor& visitor, const Row& row) {
-  visitor.enter("size");
-  visitor.value(u64{row.size()});
-  visitor.leave();
+  walk_member(visitor, "size", u64{row.size()});
   for (std::size_t at = 0; at < row.size(); ++at) {
     visitor.enter(at);
     walk(visitor, row[at]);
@@ -133,15 +131,11 @@ void walk_kind(Visitor& visitor, const std::variant<Ts...>& value) {
 template <class Map>
   requires requires { typename Map::mapped_type; }
 void walk_kind(Visitor& visitor, const Map& value) {
-  visitor.enter("size");
-  visitor.value(u64{value.size()});
-  visitor.leave();
+  walk_member(visitor, "size", u64{value.size()});
   std::size_t at = 0;
   for (const auto& [key, held] : value) {
     visitor.enter(at++);
-    visitor.enter("key");
-    walk(visitor, key);
-    visitor.leave();
+    walk_member(visitor, "key", key);
     walk(visitor, held);
     visitor.leave();
   }
@@ -186,15 +180,11 @@ void walk(Visitor& visitor, const T& value) {
     walk_members(visitor, value);
     if constexpr (std::is_same_v<T, Schedule>) {
       // Shows the events in order. Where each lies in the heap is the library's choice.
-      visitor.enter("pending");
-      walk(visitor, value.in_order());
-      visitor.leave();
+      walk_member(visitor, "pending", value.in_order());
     }
   } else if constexpr (Described<T>) {
     for_each_field(value, [&](std::string_view name, const auto& member) {
-      visitor.enter(name);
-      walk(visitor, member);
-      visitor.leave();
+      walk_member(visitor, name, member);
     });
   } else {
     walk_kind(visitor, value);

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "sim/base/releases.hpp"
 #include "sim/base/text/command_text.hpp"
@@ -15,28 +16,17 @@ namespace {
 constexpr u64 kRowShown = 24;     // entries, before terms are counted
 constexpr u64 kEntriesShown = 3;  // of a range
 
-std::string counted_row(const raft::Log& log, LogIndex first, LogIndex last) {
-  std::string row;
-  LogIndex index = first;
-  while (index <= last) {
-    const Term term = log.term_at(index);
-    u64 count = 0;
-    while (index <= last && log.term_at(index) == term) {
-      count += 1;
-      index = index.next();
-    }
-    row += fmt::format("{}{}x{}", row.empty() ? "" : " ", term.value, count);
-  }
-  return row;
-}
-
 std::string term_row(const raft::Log& log, LogIndex first, LogIndex last) {
-  if (last.value - first.value >= kRowShown) return counted_row(log, first, last);
-  std::string row;
-  for (LogIndex index = first; index <= last; index = index.next()) {
-    row += fmt::format("{}{}", row.empty() ? "" : " ", log.term_at(index).value);
+  const bool is_long = last.value - first.value >= kRowShown;
+  std::vector<std::string> row;
+  for (LogIndex index = first; index <= last;) {
+    const Term term = log.term_at(index);
+    u64 count = 1;
+    while (is_long && index + count <= last && log.term_at(index + count) == term) count += 1;
+    row.push_back(is_long ? fmt::format("{}x{}", term.value, count) : fmt::to_string(term.value));
+    index = index + count;
   }
-  return row;
+  return fmt::format("{}", fmt::join(row, " "));
 }
 
 }  // namespace
@@ -73,18 +63,11 @@ std::string phrase_entries(const Actor& actor, LogIndex first, LogIndex last) {
   if (first == last) return fmt::format("entry {}: {}", first.value, phrase_entry(actor, first));
   std::string text = fmt::format("entries {} to {}: ", first.value, last.value);
   const u64 count = last.value - first.value + 1;
-  for (LogIndex index = first; index <= last; index = index.next()) {
-    const bool shown =
-        count <= kEntriesShown || index.value - first.value + 1 < kEntriesShown || index == last;
-    if (!shown) continue;
-    if (index == last && count > kEntriesShown) {
-      text += " … ";
-    } else if (index != first) {
-      text += ", ";
-    }
-    text += phrase_entry(actor, index);
+  for (u64 at = 0; at + 1 < std::min(count, kEntriesShown); ++at) {
+    text += (at == 0 ? "" : ", ") + phrase_entry(actor, first + at);
   }
-  return text;
+  if (count == 0) return text;
+  return text + (count > kEntriesShown ? " … " : ", ") + phrase_entry(actor, last);
 }
 
 }  // namespace snowflk::sim::story

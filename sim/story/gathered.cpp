@@ -42,26 +42,21 @@ void Gathered::Faults::add(VirtualTime at, NodeId node) {
   nodes |= 1U << (node.value - 1);
 }
 
-void Gathered::widen(Range& range, LogIndex first, LogIndex last) {
-  SNOWFLK_ASSERT(first <= last);
-  if (range.empty()) range.first = first;
-  range.last = last;
-}
-
-void Gathered::touch(VirtualTime at, const Actor& leader) {
+void Gathered::widen(Range& range, VirtualTime at, const Actor& leader, Range more) {
   SNOWFLK_ASSERT(is_of(leader));
+  SNOWFLK_ASSERT(more.first <= more.last);
+  if (range.empty()) range.first = more.first;
+  range.last = more.last;
   leader_ = leader;
   leader_at_ = at;
 }
 
 void Gathered::append(VirtualTime at, const Actor& leader, LogIndex first, LogIndex last) {
-  touch(at, leader);
-  widen(appends_, first, last);
+  widen(appends_, at, leader, {first, last});
 }
 
 void Gathered::commit(VirtualTime at, const Actor& leader, LogIndex first, LogIndex last) {
-  touch(at, leader);
-  widen(commits_, first, last);
+  widen(commits_, at, leader, {first, last});
 }
 
 bool Gathered::is_of(const Actor& leader) const {

@@ -59,8 +59,7 @@ class Gathered {
     u32 nodes = 0;  // bit id - 1
     void add(VirtualTime at, NodeId node);
   };
-  static void widen(Range& range, LogIndex first, LogIndex last);
-  void touch(VirtualTime at, const Actor& leader);
+  void widen(Range& range, VirtualTime at, const Actor& leader, Range more);
   [[nodiscard]] std::string phrase_leader() const;
   [[nodiscard]] std::string phrase_clients() const;
   static void take_faults(Faults& faults, std::string_view one, std::string_view many,

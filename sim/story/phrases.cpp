@@ -11,6 +11,7 @@
 #include "core/node/membership/member_directories.hpp"
 #include "core/trace/text.hpp"
 #include "sim/base/releases.hpp"
+#include "sim/base/step_view.hpp"
 #include "sim/base/text/command_text.hpp"
 #include "sim/base/text/configuration_text.hpp"
 #include "sim/story/entries.hpp"
@@ -18,16 +19,6 @@
 
 namespace snowflk::sim::story {
 namespace {
-
-template <class Wanted>
-const Wanted* find(std::span<const node::Event> step) {
-  for (const node::Event& event : step) {
-    const auto* of_raft = std::get_if<raft::Event>(&event);
-    if (of_raft == nullptr) continue;
-    if (const auto* wanted = std::get_if<Wanted>(of_raft)) return wanted;
-  }
-  return nullptr;
-}
 
 std::string_view why(raft::StepDownReason reason) {
   switch (reason) {
@@ -84,7 +75,7 @@ std::string of_raft(const raft::Event& event, const Actor& actor,
   const auto own = actor.source != nullptr ? actor.source->describe_event(event) : std::nullopt;
   if (own) return *own;
   const NodeId self = actor.node;
-  return std::visit(
+  return std::visit<std::string>(
       Overloaded{
           [](const raft::PreVoteStarted& e) {
             return fmt::format("hears no leader: asks who would vote for it in term {}",
@@ -105,8 +96,8 @@ std::string of_raft(const raft::Event& event, const Actor& actor,
           },
           [&](const raft::TermAdopted& e) {
             // Its vote, or the leader that it follows, tells the term too.
-            if (find<raft::VoteGranted>(step) != nullptr) return std::string{};
-            if (find<raft::LeaderFollowed>(step) != nullptr) return std::string{};
+            if (has_event<raft::VoteGranted>(step)) return std::string{};
+            if (has_event<raft::LeaderFollowed>(step)) return std::string{};
             return fmt::format("learns of term {} from {}", e.term.value, n(e.from));
           },
           [&](const raft::LeaderFollowed& e) {
@@ -125,7 +116,7 @@ std::string of_raft(const raft::Event& event, const Actor& actor,
             return fmt::format("removes its entries from {} on: they conflict with the leader's",
                                e.from.value);
           },
-          [](const raft::CommitAdvanced&) { return std::string{}; },  // Story::observe_commit()
+          [](const raft::CommitAdvanced&) { return ""; },  // Story::observe_commit()
           [&](const raft::ConfigurationUsed& e) { return phrase_configuration(actor, e); },
           [](const raft::TransferBegun& e) {
             return fmt::format("hands over to {}, and takes no writes meanwhile", n(e.to));
@@ -162,18 +153,18 @@ auto storage_phrases() {
         return fmt::format("gets a copy of {} from {}", what, n(e.from));
       },
       [](const node::SnapshotWanted&) {
-        return std::string{"cannot patch the damage, and asks the leader for a snapshot"};
+        return "cannot patch the damage, and asks the leader for a snapshot";
       },
-      [](const node::Repaired&) { return std::string{"has repaired the damage"}; },
+      [](const node::Repaired&) { return "has repaired the damage"; },
       [](const node::SnapshotDamaged&) {
-        return std::string{"finds its snapshot damaged, and takes a new one"};
+        return "finds its snapshot damaged, and takes a new one";
       },
-      [](const node::Removed&) { return std::string{"learns that it was removed"}; },
+      [](const node::Removed&) { return "learns that it was removed"; },
       [](const node::ValueLacked& e) {
         return fmt::format("lacks the damaged value that entry {} needs", e.index.value);
       },
       [](const node::RoomChanged& e) {
-        return std::string{e.full ? "has a full disk, and uses its reserve" : "has room again"};
+        return e.full ? "has a full disk, and uses its reserve" : "has room again";
       },
       [](const node::InstallGivenUp& e) {
         return fmt::format("stops sending its snapshot to {}: {}", n(e.member), why(e.why));
@@ -181,9 +172,7 @@ auto storage_phrases() {
       [](const node::MemberLacksRoom& e) {
         return fmt::format("hears that {} has no room to catch up", n(e.member));
       },
-      [](const node::DataDropped&) {
-        return std::string{"drops its data to make room for a snapshot"};
-      },
+      [](const node::DataDropped&) { return "drops its data to make room for a snapshot"; },
       [](const node::SnapshotReceived& e) {
         return fmt::format("has received the snapshot of {}, up to entry {}, and starts from it",
                            n(e.from), e.index.value);
@@ -192,16 +181,14 @@ auto storage_phrases() {
 }
 
 std::string of_node(const node::NodeEvent& event, const Actor& actor) {
-  return std::visit(
+  return std::visit<std::string>(
       Overloaded{
           [&](const node::Started& e) {
-            if (e.last_index.value == 0) {
-              return std::string{"is up, with an empty log"};
-            }
+            if (e.last_index.value == 0) return std::string{"is up, with an empty log"};
             return fmt::format("is up: start {}, term {}, {}", e.incarnation.value, e.term.value,
                                log_line(*actor.raft));
           },
-          [](const node::Applied&) { return std::string{}; },
+          [](const node::Applied&) { return ""; },
           [](const node::FrameRejected& e) {
             return fmt::format("refuses a message from {}: {}", n(e.from), why(e.fault));
           },
@@ -222,14 +209,10 @@ std::string of_node(const node::NodeEvent& event, const Actor& actor) {
             return fmt::format("refuses {}, whose data directory is not the expected one",
                                n(e.member));
           },
-          [](const node::Waiting&) {
-            return std::string{"has a new directory: waits for the cluster"};
-          },
+          [](const node::Waiting&) { return "has a new directory: waits for the cluster"; },
           [](const node::NotKnown& e) {
-            return fmt::format(
-                "learns from {} that its directory is not that of the "
-                "cluster",
-                n(e.by));
+            return fmt::format("learns from {} that its directory is not that of the cluster",
+                               n(e.by));
           },
           [](const node::VersionBegun& e) {
             return fmt::format("starts to use the features of {}", release_text(e.version));
@@ -243,7 +226,7 @@ std::string of_node(const node::NodeEvent& event, const Actor& actor) {
 }
 
 std::string of_store(const bitcask::Event& event) {
-  return std::visit(
+  return std::visit<std::string>(
       Overloaded{
           [](const bitcask::TornTailDropped& e) {
             return fmt::format("drops a torn tail that was never durable (segment {}, offset {})",
@@ -257,8 +240,8 @@ std::string of_store(const bitcask::Event& event) {
             return fmt::format("has mended {} from its second copy",
                                bitcask::file_name({e.kind, e.number}));
           },
-          [](const bitcask::NoSpace&) { return std::string{"has no space for more entries"}; },
-          [](const auto&) { return std::string{}; },
+          [](const bitcask::NoSpace&) { return "has no space for more entries"; },
+          [](const auto&) { return ""; },
       },
       event);
 }
@@ -340,33 +323,34 @@ std::string of_refusal(const DiskOpFinished& op) {
 
 std::string n(NodeId node) { return fmt::format("n{}", node.value); }
 
+std::string seconds_text(i64 nanoseconds) {
+  return fmt::format("{}.{:06}", nanoseconds / 1'000'000'000, nanoseconds % 1'000'000'000 / 1'000);
+}
+
 std::string phrase(const Happening& happening) {
-  return std::visit(
+  return std::visit<std::string>(
       Overloaded{
           [](const NodeCrashed& e) {
-            return std::string{e.kind == CrashKind::process
-                                   ? "crashes: the process is gone, the page cache stays"
-                                   : "loses power: unsynced data may be lost"};
+            return e.kind == CrashKind::process
+                       ? "crashes: the process is gone, the page cache stays"
+                       : "loses power: unsynced data may be lost";
           },
-          [](const NodePaused&) { return std::string{"is paused"}; },
-          [](const NodeResumed&) { return std::string{"goes on"}; },
+          [](const NodePaused&) { return "is paused"; },
+          [](const NodeResumed&) { return "goes on"; },
           [](const LinksChanged& e) { return of_links(e); },
           [](const ClusterSplit& e) { return of_split(e); },
           [](const ClientsCut& e) {
-            return std::string{e.over ? "is reachable by clients again"
-                                      : "is cut off from clients"};
+            return e.over ? "is reachable by clients again" : "is cut off from clients";
           },
-          [](const PowerCut&) { return std::string{"all machines lose power"}; },
+          [](const PowerCut&) { return "all machines lose power"; },
           [](const StreamReset& e) {
             if (e.second.nobody()) return fmt::format("a client of {} is disconnected", n(e.first));
             return fmt::format("the stream between {} and {} breaks", n(e.first), n(e.second));
           },
           [](const DiskOpFinished& e) { return of_refusal(e); },
-          [](const ReadFinished& e) {
-            return e.failed ? std::string{"its disk fails to read"} : std::string{};
-          },
+          [](const ReadFinished& e) { return e.failed ? "its disk fails to read" : ""; },
           [](const DiskStalled& e) {
-            return std::string{e.over ? "its disk works normally again" : "its disk stalls"};
+            return e.over ? "its disk works normally again" : "its disk stalls";
           },
           [](const LaneStalled& e) {
             const std::string_view unit = e.part == DiskPart::reads ? "" : " operations";
@@ -374,7 +358,7 @@ std::string phrase(const Happening& happening) {
                                e.length.value / milliseconds(1).value);
           },
           [](const DiskFilled& e) {
-            return std::string{e.over ? "its disk has space again" : "its disk is full"};
+            return e.over ? "its disk has space again" : "its disk is full";
           },
           [](const DiskRotted& e) {
             return fmt::format("a bit flips on its disk ({}, offset {})",
@@ -397,17 +381,17 @@ std::string phrase(const Happening& happening) {
             return fmt::format("loses power, and a file is gone: {}", bitcask::file_name(e.file));
           },
           [](const RangeDamaged& e) { return "loses power, and " + describe_range(e); },
-          [](const NodeWiped&) { return std::string{"is killed, and its directory is emptied"}; },
+          [](const NodeWiped&) { return "is killed, and its directory is emptied"; },
           [](const NodeTampered& e) { return of_tampering(e); },
           [](const NodeLeftOut& e) { return std::string{phrase_of(e.fault)}; },
           [](const NodeUpgraded& e) { return of_upgrade(e); },
           [](const InputGiven& e) {
-            return e.input == ScriptedInput::stop ? std::string{"is told to stop"} : std::string{};
+            return e.input == ScriptedInput::stop ? "is told to stop" : "";
           },
           [](const ClockJumped& e) {
             return fmt::format("its wall clock jumps by {}", snowflk::print(e.by));
           },
-          [](const auto&) { return std::string{}; },
+          [](const auto&) { return ""; },
       },
       happening);
 }
@@ -421,12 +405,10 @@ std::string phrase(const node::Event& event, const Actor& actor,
 }
 
 std::string phrase_command(const History& history, const Operation& operation) {
-  std::vector<std::string_view> words;
-  history.words(operation, words);
   std::string text;
-  for (const std::string_view word : words) {
+  for (u32 at = 0; at < operation.word_count; ++at) {
     if (!text.empty()) text += ' ';
-    append_value(text, word);
+    append_value(text, history.word(operation, at));
   }
   return text;
 }

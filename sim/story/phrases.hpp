@@ -13,6 +13,8 @@ namespace snowflk::sim::story {
 
 /// "n2".
 std::string n(NodeId node);
+/// "1.250000".
+std::string seconds_text(i64 nanoseconds);
 
 /// What happened to a node or to the world; empty: not worth a line.
 std::string phrase(const Happening& happening);

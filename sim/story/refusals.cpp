@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "sim/base/frames_seen.hpp"
+#include "sim/base/step_view.hpp"
 #include "sim/story/phrases.hpp"
 #include "sim/world/nodes/sim_node.hpp"
 
@@ -13,11 +14,8 @@ namespace {
 
 /// Whether an event of the step already tells that the message was refused.
 bool is_rejected(const node::Event& event) {
-  if (const auto* of_raft = std::get_if<raft::Event>(&event)) {
-    return std::holds_alternative<raft::MessageRefused>(*of_raft);
-  }
-  const auto* of_node = std::get_if<node::NodeEvent>(&event);
-  return of_node != nullptr && std::holds_alternative<node::FrameRejected>(*of_node);
+  return event_if<raft::MessageRefused>(event) != nullptr ||
+         event_if<node::FrameRejected>(event) != nullptr;
 }
 
 std::string hears(const raft::Raft& raft) {

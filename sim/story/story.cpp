@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "core/base/assert.hpp"
+#include "sim/base/step_view.hpp"
 #include "sim/base/user/user_frame.hpp"
 #include "sim/story/entries.hpp"
 #include "sim/story/in_order.hpp"
@@ -18,20 +19,10 @@ constexpr std::string_view kRed = "\x1b[31m";
 constexpr std::string_view kGreen = "\x1b[32m";
 constexpr std::string_view kReset = "\x1b[0m";
 
-std::string seconds_of(VirtualTime at) {
-  return fmt::format("{}.{:06}", at.value / 1'000'000'000, at.value % 1'000'000'000 / 1'000);
-}
+std::string seconds_of(VirtualTime at) { return seconds_text(at.value); }
 
 bool begins_term(const node::Event& event) {
-  const auto* of_raft = std::get_if<raft::Event>(&event);
-  return of_raft != nullptr && std::holds_alternative<raft::BecameLeader>(*of_raft);
-}
-
-/// After these events the reader wants to see the log.
-bool shows_log(const node::Event& event) {
-  const auto* of_raft = std::get_if<raft::Event>(&event);
-  return begins_term(event) ||
-         (of_raft != nullptr && std::holds_alternative<raft::LogTruncated>(*of_raft));
+  return event_if<raft::BecameLeader>(event) != nullptr;
 }
 
 /// Events of the store come first, because they can be causes: rot comes before the refusal.
@@ -98,7 +89,7 @@ void Story::observe_events(const StepRecord& record, const Actor& actor, const S
     for (const node::Event& event : record.effects->events) {
       if (stands_first(event) != first) continue;
       observe_event(record, actor, event, told);
-      log = log || shows_log(event);
+      log = log || begins_term(event) || event_if<raft::LogTruncated>(event) != nullptr;
     }
   }
   const Told wanted = style_.every_operation ? Told::all : Told::decisive;
@@ -112,77 +103,52 @@ void Story::observe_events(const StepRecord& record, const Actor& actor, const S
 
 void Story::observe_event(const StepRecord& record, const Actor& actor, const node::Event& event,
                           Sentences& told) {
-  Tone tone = Tone::plain;
-  if (const auto* of_raft = std::get_if<raft::Event>(&event)) {
-    if (const auto* commit = std::get_if<raft::CommitAdvanced>(of_raft)) {
-      observe_commit(record.at, actor, commit->commit_index, told);
-    }
-    if (begins_term(event)) {
-      tone = Tone::success;
-      commit_told_ = std::max(commit_told_, actor.raft->commit.value);
-    }
-    if (!is_told(record, actor, event)) {
-      return observe_append(record.at, actor, std::get<raft::EntriesAppended>(*of_raft));
+  if (const auto* commit = event_if<raft::CommitAdvanced>(event)) {
+    observe_commit(record.at, actor, commit->commit_index, told);
+  }
+  if (begins_term(event)) commit_told_ = std::max(commit_told_, actor.raft->commit.value);
+  const auto* appended = event_if<raft::EntriesAppended>(event);
+  if (appended != nullptr && !style_.every_operation) {
+    // Only a leader's entries are reported: its commits show that followers have them too.
+    if (actor.standing != Standing::leader) return;
+    // Only the first entries of a term get their own line.
+    if (std::ranges::none_of(record.effects->events, begins_term)) {
+      if (!gathered_.is_of(actor)) tell_kept_back(record.at, false, {});
+      gathered_.append(record.at, actor, appended->first, appended->first + (appended->count - 1));
+      return;
     }
   }
+  const Tone tone = begins_term(event) ? Tone::success : Tone::plain;
   add(told, phrase(event, actor, record.effects->events), tone);
-}
-
-/// Whether the event has a line of its own. In a run of many operations, the only entries with one
-/// are those with which a leader begins its term.
-bool Story::is_told(const StepRecord& record, const Actor& actor, const node::Event& event) const {
-  const auto* of_raft = std::get_if<raft::Event>(&event);
-  if (of_raft == nullptr || style_.every_operation) return true;
-  if (!std::holds_alternative<raft::EntriesAppended>(*of_raft)) return true;
-  return actor.standing == Standing::leader &&
-         std::ranges::any_of(record.effects->events, begins_term);
 }
 
 /// In a run of many operations: counts an event that gets no line of its own.
 bool Story::gather(const StepRecord& record) {
   if (style_.every_operation) return false;
-  return std::visit(Overloaded{
-                        [&](const Invoked&) {
-                          gathered_.outcome(record.at, Outcome::pending);
-                          return true;
-                        },
-                        [&](const Returned& e) {
-                          gathered_.outcome(record.at, e.outcome);
-                          return true;
-                        },
-                        [&](const ClockJumped&) {
-                          gathered_.clock_jump(record.at, record.node);
-                          return true;
-                        },
-                        [&](const ReadFinished& e) {
-                          if (e.failed) gathered_.failed_read(record.at, record.node);
-                          return e.failed;
-                        },
-                        [](const auto&) { return false; },
-                    },
-                    record.what);
+  const auto* read = std::get_if<ReadFinished>(&record.what);
+  if (std::holds_alternative<Invoked>(record.what)) {
+    gathered_.outcome(record.at, Outcome::pending);
+  } else if (const auto* returned = std::get_if<Returned>(&record.what)) {
+    gathered_.outcome(record.at, returned->outcome);
+  } else if (std::holds_alternative<ClockJumped>(record.what)) {
+    gathered_.clock_jump(record.at, record.node);
+  } else if (read != nullptr && read->failed) {
+    gathered_.failed_read(record.at, record.node);
+  } else {
+    return false;
+  }
+  return true;
 }
 
 void Story::observe_operation(const StepRecord& record, const History& history) {
   answers_.observe(record);
-  std::string text;
   if (const auto* invoked = std::get_if<Invoked>(&record.what)) {
-    text = fmt::format("client {} asks {}", invoked->client,
-                       phrase_command(history, history.operation(invoked->operation)));
+    const std::string command = phrase_command(history, history.operation(invoked->operation));
+    tell(record.at, Actor{},
+         {{.text = fmt::format("client {} asks {}", invoked->client, command)}});
   } else if (const auto* returned = std::get_if<Returned>(&record.what)) {
-    text = answers_.phrase(*returned, history);
-  } else {
-    return;
+    tell(record.at, Actor{}, {{.text = answers_.phrase(*returned, history)}});
   }
-  tell(record.at, Actor{}, {{.text = std::move(text)}});
-}
-
-/// Only a leader's entries are told: its commits show that followers have them too.
-void Story::observe_append(VirtualTime at, const Actor& actor,
-                           const raft::EntriesAppended& appended) {
-  if (actor.standing != Standing::leader) return;
-  if (!gathered_.is_of(actor)) tell_kept_back(at, false, {});
-  gathered_.append(at, actor, appended.first, appended.first + (appended.count - 1));
 }
 
 // "A log entry is committed once the leader that created the entry has replicated it on a majority
@@ -212,19 +178,23 @@ void Story::say(VirtualTime at, std::string_view text) {
 }
 
 void Story::finish() {
-  std::vector<Repeats> repeats;
-  for (Folding& folding : foldings_) repeats.push_back(folding.take());
-  tell_kept_back(printed_, true, std::move(repeats));
+  tell_kept_back(printed_, true, {repeats_.begin(), repeats_.end()});
+  repeats_.fill({});
 }
 
 void Story::tell(VirtualTime at, const Actor& actor, const Sentences& told, bool at_once) {
   if (told.empty()) return;
   std::vector<Repeats> repeats;
   if (!actor.node.nobody()) {
-    Folding& folding = foldings_[actor.node.value];
-    if (!at_once && folding.fold(at, actor, told)) return;
-    repeats.push_back(folding.take());
-    if (!at_once) folding.remember(told);
+    std::string text;
+    for (const Sentence& sentence : told) text += (text.empty() ? "" : "; ") + sentence.text;
+    Repeats& previous = repeats_[actor.node.value];
+    if (!at_once && text == previous.text) {
+      previous = {.times = previous.times + 1, .last = at, .actor = actor, .text = text};
+      return;
+    }
+    repeats.push_back(std::exchange(previous, {}));
+    if (!at_once) previous.text = text;
   }
   tell_kept_back(at, false, std::move(repeats));
   for (const Sentence& sentence : told) print(at, actor, sentence);

@@ -2,19 +2,19 @@
 //
 // Decides what is worth a line, and how lines look. In a run of few operations every entry, commit,
 // refusal and answer has a line. In other runs most of them are counted together (gathered.hpp), so
-// that other lines stand out. What a node repeats is told once and then counted (folding.hpp).
+// that other lines stand out. What a node repeats is told once and then counted.
 // Lines are in the order of time.
 #pragma once
 
 #include <array>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "sim/base/options.hpp"
 #include "sim/base/record.hpp"
 #include "sim/story/actor.hpp"
 #include "sim/story/answers.hpp"
-#include "sim/story/folding.hpp"
 #include "sim/story/gathered.hpp"
 #include "sim/story/refusals.hpp"
 #include "sim/world/nodes/sim_node.hpp"
@@ -24,6 +24,23 @@ namespace snowflk::sim::story {
 struct Style {
   bool colour = false;
   bool every_operation = true;  // a line for each operation and entry; else they are counted
+};
+
+enum class Tone : u8 { plain, fault, success };
+
+struct Sentence {
+  std::string text;
+  Tone tone = Tone::plain;
+};
+/// The sentences of one step, in order.
+using Sentences = std::vector<Sentence>;
+
+/// The last step that was printed for a node, and its repetitions since then.
+struct Repeats {
+  u64 times = 0;
+  VirtualTime last;
+  Actor actor;       // at the last repetition
+  std::string text;  // all sentences of the step
 };
 
 class Story {
@@ -47,11 +64,8 @@ class Story {
                       Sentences& told);
   void observe_event(const StepRecord& record, const Actor& actor, const node::Event& event,
                      Sentences& told);
-  void observe_append(VirtualTime at, const Actor& actor, const raft::EntriesAppended& appended);
   void observe_commit(VirtualTime at, const Actor& actor, LogIndex index, Sentences& told);
   void observe_operation(const StepRecord& record, const History& history);
-  [[nodiscard]] bool is_told(const StepRecord& record, const Actor& actor,
-                             const node::Event& event) const;
   bool gather(const StepRecord& record);
 
   /// Tells what a step did to `actor`. With `at_once` it is printed even if it repeats.
@@ -69,7 +83,7 @@ class Story {
   Answers answers_;
   Gathered gathered_;
   Refusals refusals_;
-  std::array<Folding, kNodesMax + 1> foldings_;  // by node id
+  std::array<Repeats, kNodesMax + 1> repeats_;  // by node id
 };
 
 /// What each column and word means.

@@ -33,4 +33,11 @@ const ConvergenceRules& System::convergence_rules() const {
 
 std::unique_ptr<hunt::Coverage> System::make_coverage() const { return nullptr; }
 
+std::string System::unsupported_scope(const Scope& scope) const {
+  if (scope.stage != Stage::everything) return "--stage needs a Raft of yours: give --node";
+  return scope.waived.empty() ? "" : "--waive needs a Raft of yours: give --node";
+}
+
+std::string System::notes_on(const Violation& violation) const { return violation.details; }
+
 }  // namespace snowflk::sim

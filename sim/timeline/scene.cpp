@@ -9,11 +9,9 @@ namespace snowflk::sim::timeline {
 namespace {
 
 std::string disk_faults_of(const Host& host) {
-  std::string faults;
+  std::vector<std::string> faults;
   const auto add = [&](bool there, const std::string& what) {
-    if (!there) return;
-    if (!faults.empty()) faults += ", ";
-    faults += what;
+    if (there) faults.push_back(what);
   };
   const DiskCounters& counters = host.disk.counters();
   add(host.disk_full, "full");
@@ -24,7 +22,7 @@ std::string disk_faults_of(const Host& host) {
   add(counters.rotted != 0, fmt::format("{} bits rotted", counters.rotted));
   add(counters.wipes != 0, fmt::format("wiped {} times", counters.wipes));
   add(counters.lies != 0, fmt::format("{} syncs that lied", counters.lies));
-  return faults;
+  return fmt::format("{}", fmt::join(faults, ", "));
 }
 
 std::string chores_of(const NodeActivity& activity) {
@@ -86,39 +84,18 @@ std::string message_text(const Message& message) {
 /// Describes an event of the schedule that is a message, a request, a reply or a start. Empty for
 /// all other events.
 std::string text_of(const World& world, const Pending& pending) {
-  switch (pending.kind) {
-    case EventKind::datagram:
-      return message_text(world.links().network().message(pending.argument));
-    case EventKind::stream_message:
-      return message_text(world.links().streams().message(pending.argument));
-    case EventKind::client_request:
-    case EventKind::client_reply: {
-      const Clients::Parcel& parcel = world.clients().parcel(pending.argument);
-      const bool asks = pending.kind == EventKind::client_request;
-      return fmt::format("{} of client {}, operation {}", asks ? "request" : "reply", parcel.client,
-                         parcel.operation.value);
-    }
-    case EventKind::boot: return fmt::format("start of n{}", pending.node);
-    case EventKind::wake:
-    case EventKind::stream_up:
-    case EventKind::stream_down:
-    case EventKind::stream_connect:
-    case EventKind::stream_cut:
-    case EventKind::disk_done:
-    case EventKind::read_done:
-    case EventKind::client_think:
-    case EventKind::client_gone:
-    case EventKind::client_broken:
-    case EventKind::client_patience:
-    case EventKind::fault:
-    case EventKind::fault_goes_on:
-    case EventKind::crash:
-    case EventKind::resume:
-    case EventKind::scripted_input:
-    case EventKind::recorded:
-    case EventKind::leave_out: return {};
+  if (pending.kind == EventKind::boot) return fmt::format("start of n{}", pending.node);
+  if (pending.kind == EventKind::datagram) {
+    return message_text(world.links().network().message(pending.argument));
   }
-  return {};
+  if (pending.kind == EventKind::stream_message) {
+    return message_text(world.links().streams().message(pending.argument));
+  }
+  const bool asks = pending.kind == EventKind::client_request;
+  if (!asks && pending.kind != EventKind::client_reply) return {};
+  const Clients::Parcel& parcel = world.clients().parcel(pending.argument);
+  return fmt::format("{} of client {}, operation {}", asks ? "request" : "reply", parcel.client,
+                     parcel.operation.value);
 }
 
 std::string words_of(const History& history, const Operation& operation) {

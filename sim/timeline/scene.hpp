@@ -11,6 +11,7 @@
 namespace snowflk::sim::timeline {
 
 struct NodeScene {
+  static constexpr std::string_view kName = "node";
   NodeId node;
   std::string_view standing;  // "leader", "down"
   u32 starts = 0;
@@ -39,13 +40,18 @@ struct NodeScene {
   u64 waiting_log = 0;         // unfinished operations of the log lane
   u64 waiting_background = 0;  // and of the background lane
   std::string disk_faults;     // "full, 2 blemished"; empty: none
+  // In JSON, the clock and the disk follow these fields.
+  SNOWFLK_FIELDS(NodeScene, node, standing, term, vote, leader, log_first, log_last, last_term,
+                 commit, applied, durable, refuses, snapshot, chores, members, starts, version);
 };
 
 struct LinkScene {
+  static constexpr std::string_view kName = "link";
   NodeId from;
   NodeId to;
   std::string_view state;
   u64 held = 0;
+  SNOWFLK_FIELDS(LinkScene, from, to, state, held);
 };
 
 /// A message, a request or a reply that has not arrived.
@@ -56,9 +62,11 @@ struct UnderWay {
 };
 
 struct ClientScene {
+  static constexpr std::string_view kName = "client";
   u64 client = 0;
   std::string asks;  // "SET k1 v7"
   Instant since;
+  SNOWFLK_FIELDS(ClientScene, client, asks, since);
 };
 
 struct Scene {

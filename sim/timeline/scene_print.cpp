@@ -1,23 +1,22 @@
 // A scene as text for people, and as JSON.
+#include <ranges>
+
 #include <fmt/format.h>
 
 #include "core/base/quantity.hpp"
+#include "sim/story/phrases.hpp"
 #include "sim/timeline/scene.hpp"
 #include "sim/trace_file/trace_file.hpp"
 
 namespace snowflk::sim::timeline {
 namespace {
 
-constexpr std::size_t kUnderWayShownMax = 24;
-constexpr std::size_t kClientsShownMax = 12;
+constexpr int kUnderWayShownMax = 24;
+constexpr int kClientsShownMax = 12;
 
 std::string name_of(NodeId node) { return node.nobody() ? "-" : fmt::format("n{}", node.value); }
 
-std::string seconds(i64 nanoseconds) {
-  constexpr i64 kMicro = 1'000;
-  constexpr i64 kSecond = 1'000'000'000;
-  return fmt::format("{}.{:06}", nanoseconds / kSecond, nanoseconds % kSecond / kMicro);
-}
+using story::seconds_text;
 
 std::string log_text(const NodeScene& node) {
   if (node.log_last.value == 0) return "empty";
@@ -27,7 +26,7 @@ std::string log_text(const NodeScene& node) {
 std::string until(const NodeScene& node) {
   if (node.deadline == kNever) return "never";
   const Duration wait = node.deadline - node.clock;
-  return wait.value <= 0 ? "now" : fmt::format("in {}s", seconds(wait.value));
+  return wait.value <= 0 ? "now" : fmt::format("in {}s", seconds_text(wait.value));
 }
 
 void append_nodes(std::string& out, const Scene& scene) {
@@ -64,33 +63,27 @@ void append_disks_and_clocks(std::string& out, const Scene& scene) {
   }
 }
 
+void append_omitted(std::string& out, std::size_t count, std::size_t shown_max) {
+  if (count > shown_max) out += fmt::format("  and {} more\n", count - shown_max);
+}
+
 void append_under_way(std::string& out, const Scene& scene) {
   out += fmt::format("under way: {}\n", scene.under_way.size());
-  std::size_t shown = 0;
-  for (const UnderWay& what : scene.under_way) {
-    if (shown == kUnderWayShownMax) {
-      out += fmt::format("  and {} more\n", scene.under_way.size() - shown);
-      break;
-    }
-    shown += 1;
-    const std::string due = what.due == kEndOfTime ? "held" : seconds(what.due.value);
+  for (const UnderWay& what : scene.under_way | std::views::take(kUnderWayShownMax)) {
+    const std::string due = what.due == kEndOfTime ? "held" : seconds_text(what.due.value);
     out += fmt::format("  {:<14}{} (by event {})\n", due, what.what, what.cause.value);
   }
+  append_omitted(out, scene.under_way.size(), kUnderWayShownMax);
 }
 
 void append_clients(std::string& out, const Scene& scene) {
   out +=
       fmt::format("clients: {} wait, {} answered so far\n", scene.clients.size(), scene.answered);
-  std::size_t shown = 0;
-  for (const ClientScene& client : scene.clients) {
-    if (shown == kClientsShownMax) {
-      out += fmt::format("  and {} more\n", scene.clients.size() - shown);
-      break;
-    }
-    shown += 1;
-    out += fmt::format("  client {} since {}: {}\n", client.client, seconds(client.since.value),
-                       client.asks);
+  for (const ClientScene& client : scene.clients | std::views::take(kClientsShownMax)) {
+    out += fmt::format("  client {} since {}: {}\n", client.client,
+                       seconds_text(client.since.value), client.asks);
   }
+  append_omitted(out, scene.clients.size(), kClientsShownMax);
 }
 
 }  // namespace
@@ -121,23 +114,7 @@ void append_json(trace::JsonWriter& json, const Scene& scene) {
       .begin_array();
   for (const NodeScene& node : scene.nodes) {
     json.begin_object()
-        .member("node", node.node.value)
-        .member("standing", node.standing)
-        .member("term", node.term.value)
-        .member("vote", node.vote.value)
-        .member("leader", node.leader.value)
-        .member("log_first", node.log_first.value)
-        .member("log_last", node.log_last.value)
-        .member("last_term", node.last_term.value)
-        .member("commit", node.commit.value)
-        .member("applied", node.applied.value)
-        .member("durable", node.durable.value)
-        .member("refuses", node.refuses)
-        .member("snapshot", node.snapshot.value)
-        .member("chores", std::string_view{node.chores})
-        .member("members", std::string_view{node.members})
-        .member("starts", node.starts)
-        .member("version", node.version)
+        .members(node)
         .member("clock_ns", node.clock.value)
         .member("deadline_ns", node.deadline.value)
         .member("drift_ppm", node.drift_ppm)
@@ -148,14 +125,7 @@ void append_json(trace::JsonWriter& json, const Scene& scene) {
         .end_object();
   }
   json.end_array().key("links").begin_array();
-  for (const LinkScene& link : scene.links) {
-    json.begin_object()
-        .member("from", link.from.value)
-        .member("to", link.to.value)
-        .member("state", link.state)
-        .member("held", link.held)
-        .end_object();
-  }
+  for (const LinkScene& link : scene.links) json.begin_object().members(link).end_object();
   json.end_array().key("under_way").begin_array();
   for (const UnderWay& what : scene.under_way) {
     json.begin_object().member("what", what.what).member("cause", what.cause.value).key("due");
@@ -166,13 +136,7 @@ void append_json(trace::JsonWriter& json, const Scene& scene) {
     }
   }
   json.end_array().key("clients").begin_array();
-  for (const ClientScene& client : scene.clients) {
-    json.begin_object()
-        .member("client", client.client)
-        .member("asks", client.asks)
-        .member("since", client.since.value)
-        .end_object();
-  }
+  for (const ClientScene& client : scene.clients) json.begin_object().members(client).end_object();
   json.end_array();
 }
 

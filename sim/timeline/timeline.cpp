@@ -25,7 +25,6 @@ class MomentTaker final : public scenario::Watcher {
     moment_ = Moment{.world = world, .line = {}};
     trace_file::append_event(moment_->line, record, world.digest());
   }
-  void say(const World&, std::string_view) override {}
   [[nodiscard]] bool goes_on() const override { return !moment_; }
   std::optional<Moment> take() { return std::move(moment_); }
 

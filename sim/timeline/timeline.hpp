@@ -33,7 +33,6 @@ class Timeline final : public scenario::Watcher {
   explicit Timeline(const scenario::Scenario& scenario) : scenario_(&scenario) {}
 
   void event(const World& world, const StepRecord& record) override;
-  void say(const World&, std::string_view) override {}
   void touched(const World& world) override;
 
   /// The number of the last event. The first is 1.

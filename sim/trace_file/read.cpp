@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "sim/story/phrases.hpp"
 #include "sim/trace_file/trace_file.hpp"
 
 namespace snowflk::sim::trace_file {
@@ -108,9 +109,7 @@ std::string describe_event(std::string_view line) {
   const auto kind = text_of(object, "k");
   if (!id || !at || !node || !kind || *at > static_cast<u64>(INT64_MAX)) return "its end";
   const std::string place = *node == 0 ? std::string{} : fmt::format(" on node {}", *node);
-  constexpr u64 kMicro = 1'000;
-  constexpr u64 kSecond = 1'000'000'000;
-  return fmt::format("event {} at {}.{:06}s{}: {}", *id, *at / kSecond, *at % kSecond / kMicro,
+  return fmt::format("event {} at {}s{}: {}", *id, story::seconds_text(static_cast<i64>(*at)),
                      place, *kind);
 }
 

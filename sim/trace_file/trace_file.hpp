@@ -32,11 +32,13 @@ struct Identity {
 
 /// How the run ended.
 struct Ending {
+  static constexpr std::string_view kName = "ending";
   std::string verdict;
   std::string property;  // empty on a pass
   std::string sentence;
   u64 events = 0;
   std::string digest;
+  SNOWFLK_FIELDS(Ending, verdict, property, sentence, events, digest);
   friend bool operator==(const Ending&, const Ending&) = default;
 };
 

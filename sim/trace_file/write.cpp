@@ -47,16 +47,11 @@ void write_message(JsonWriter& json, Bytes frame) {
 void write_events(JsonWriter& json, const StepRecord& record) {
   if (record.effects->events.empty()) return;
   json.key("e").begin_array();
+  const auto write = [&](const auto& event) {
+    json.begin_object().member("k", event.kName).members(event).end_object();
+  };
   for (const node::Event& event : record.effects->events) {
-    std::visit(
-        [&](const auto& of_module) {
-          std::visit(
-              [&](const auto& held) {
-                json.begin_object().member("k", held.kName).members(held).end_object();
-              },
-              of_module);
-        },
-        event);
+    std::visit([&](const auto& of_module) { std::visit(write, of_module); }, event);
   }
   json.end_array();
 }
@@ -173,14 +168,7 @@ void append_event(std::string& out, const StepRecord& record, const Digest& dige
 }
 
 void append_ending(std::string& out, const Ending& ending) {
-  JsonWriter json{out};
-  json.begin_object()
-      .member("verdict", ending.verdict)
-      .member("property", ending.property)
-      .member("sentence", ending.sentence)
-      .member("events", ending.events)
-      .member("digest", ending.digest)
-      .end_object();
+  JsonWriter{out}.begin_object().members(ending).end_object();
   out += '\n';
 }
 

@@ -99,18 +99,18 @@ void client_history(Bytes input) {
 }
 
 void campaign_results(Bytes input) {
-  const auto file = tools::parse_results("results.ndjson", as_text(input));
+  const auto file = host::parse_results("results.ndjson", as_text(input));
   if (!file) {
-    SNOWFLK_ASSERT(file.error().exit == tools::Exit::usage);
+    SNOWFLK_ASSERT(file.error().exit == host::Exit::usage);
   } else if (*file) {
     SNOWFLK_ASSERT((*file)->whole_bytes <= input.size());
     SNOWFLK_ASSERT((*file)->so_far.failed == (*file)->failures.size());
     SNOWFLK_ASSERT((*file)->so_far.excused == (*file)->weak.excused.size());
     SNOWFLK_ASSERT((*file)->so_far.undecided == (*file)->weak.undecided.size());
     if ((*file)->so_far.ran > 0) {
-      SNOWFLK_ASSERT((*file)->so_far.ledger.size() == (*file)->ways.size());
+      SNOWFLK_ASSERT((*file)->so_far.ledger.size() == (*file)->counters.size());
     }
-    static_cast<void>(tools::seeds_of((*file)->begin.identity));
+    static_cast<void>(host::seeds_of((*file)->begin.identity));
   }
 }
 

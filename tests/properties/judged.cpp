@@ -3,7 +3,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "sim/workers/runner.hpp"
+#include "sim/base/workers.hpp"
 #include "tests/properties/worlds.hpp"
 #include "tests/support/property.hpp"
 

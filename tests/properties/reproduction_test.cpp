@@ -13,7 +13,7 @@
 
 #include "sim/base/step_view.hpp"
 #include "sim/scenario/run/run.hpp"
-#include "sim/swarm/chosen_world.hpp"
+#include "sim/swarm/chosen/chosen_world.hpp"
 #include "tests/catch.hpp"
 #include "tests/properties/judged.hpp"
 #include "tests/properties/worlds.hpp"
@@ -88,15 +88,12 @@ std::string check_repeats(const std::string& name) {
 struct NobodyLeads {
   static Finding observe(const StepView& view) {
     Finding finding;
-    for_each_event(view, Overloaded{[&](const raft::BecameLeader& elected) {
-                                      finding = Violation{
-                                          .property = "nobody_leads",
-                                          .sentence = "counterexample: node " + text_of(view.node) +
-                                                      " leads term " +
-                                                      std::to_string(elected.term.value) + " at " +
-                                                      text_of(view.at)};
-                                    },
-                                    [](const auto&) {}});
+    for_each_event(view, [&](const raft::BecameLeader& elected) {
+      finding =
+          Violation{.property = "nobody_leads",
+                    .sentence = "counterexample: node " + text_of(view.node) + " leads term " +
+                                std::to_string(elected.term.value) + " at " + text_of(view.at)};
+    });
     return finding;
   }
 };

@@ -110,7 +110,7 @@ TEST_CASE("an exception, a crash and a run that does not repeat are results") {
 }
 
 TEST_CASE("a failure of a Raft that cannot be copied is shrunk, has a page, and can be replayed") {
-  tools::ScratchDirectory scratch;
+  host::ScratchDirectory scratch;
   REQUIRE(scratch.make());
   const SimResult found = simulate<Solo>({.failures = scratch.file("")});
   INFO(found);

@@ -46,7 +46,7 @@ TEST_CASE("only the property judges a watched run") {
 }
 
 TEST_CASE("a generated world in which a property fails shrinks to one without faults") {
-  tools::ScratchDirectory scratch;
+  host::ScratchDirectory scratch;
   REQUIRE(scratch.make());
   const auto nobody_leads = [&](const SimWorld& world) {
     const auto property = [](const RunView& run) {
@@ -68,7 +68,7 @@ TEST_CASE("a generated world in which a property fails shrinks to one without fa
   const std::size_t path = failure.description.rfind(scratch.file(""));
   REQUIRE(path != std::string::npos);
   const std::string rest = failure.description.substr(path);
-  const auto saved = tools::read_file(rest.substr(0, rest.rfind(".json")) + ".json");
+  const auto saved = host::read_file(rest.substr(0, rest.rfind(".json")) + ".json");
   REQUIRE(saved.has_value());
   CHECK_THAT(*saved, Catch::Contains("story"));
   CHECK_THAT(world, Catch::Contains(*saved));

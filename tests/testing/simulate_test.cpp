@@ -5,7 +5,7 @@
 #include <sstream>
 
 #include "sim/host/base/scratch_directory.hpp"
-#include "sim/host/testing/apart.hpp"
+#include "sim/host/testing/child_call.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "snowflk/map.hpp"
 #include "tests/catch.hpp"
@@ -28,7 +28,7 @@ std::vector<std::string> proposed_in(const std::string& scenario) {
 }
 
 TEST_CASE("a broken rule is named with its command, shrinks to two commands, and can be replayed") {
-  tools::ScratchDirectory scratch;
+  host::ScratchDirectory scratch;
   REQUIRE(scratch.make());
   const SimResult found = simulate<Depot<Flaw::throws>>({.failures = scratch.file("new")});
   INFO(found);
@@ -46,7 +46,7 @@ TEST_CASE("a broken rule is named with its command, shrinks to two commands, and
 }
 
 TEST_CASE("a failure that is not shrunk has the scenario of its whole world") {
-  tools::ScratchDirectory scratch;
+  host::ScratchDirectory scratch;
   REQUIRE(scratch.make());
   const SimOptions options{.seeds = {7, 20},
                            .scenario = kSmallWorld,
@@ -70,7 +70,7 @@ TEST_CASE("a sound type passes, and so does a map") {
 }
 
 TEST_CASE("an assertion in check() is a result and shrinks, and nothing is printed") {
-  const tools::Overheard errors;
+  const host::StderrCapture errors;
   const SimResult found = simulate<Depot<Flaw::aborts>>({.scenario = kSmallWorld});
   INFO(found);
   CHECK(errors.last_lines().empty());

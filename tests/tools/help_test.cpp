@@ -44,8 +44,8 @@ void check_examples(const std::string& program, const std::string& command,
   for (const std::string& example : examples) {
     INFO(example);
     REQUIRE(example.starts_with(program + command));
-    CHECK(tools::read_command_line({}, tools::all_commands(),
-                                   words_in(example.substr(program.size())))
+    CHECK(host::cli::read_command_line({}, host::cli::all_commands(),
+                                       words_in(example.substr(program.size())))
               .has_value());
   }
 }

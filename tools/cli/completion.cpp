@@ -13,7 +13,7 @@
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/help.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 std::vector<const CLI::App*> children_of(const CLI::App& command) {
@@ -130,9 +130,8 @@ Exit print_completion(const CLI::App& root, std::string_view name) {
   if (shell == std::end(kShells)) {
     return refuse(fmt::format("expected bash, zsh or fish, found '{}'", name.substr(0, 40)));
   }
-  Output out;
-  out.write(fmt::format(fmt::runtime(shell->script), program_name(), cases_of(root, *shell)));
-  return out.finish(Exit::pass);
+  return print_result(
+      fmt::format(fmt::runtime(shell->script), program_name(), cases_of(root, *shell)));
 }
 
 }  // namespace
@@ -149,4 +148,4 @@ void add_completion(CLI::App& root, Action& action) {
   });
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -14,7 +14,7 @@
 #include "tools/cli/help_topics.hpp"
 #include "tools/cli/man_page.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 /// Gives each row of these Markdown tables a line for its first two cells, and a paragraph.
@@ -52,11 +52,8 @@ std::string topic_text(const std::vector<std::string>& words, bool as_markdown) 
 }
 
 Exit print_help_of(const CLI::App& root, const std::vector<std::string>& words, bool as_markdown) {
-  if (const std::string text = topic_text(words, as_markdown); !text.empty()) {
-    Output out;
-    out.write(text);
-    return out.finish(Exit::pass);
-  }
+  const std::string text = topic_text(words, as_markdown);
+  if (!text.empty()) return print_result(text);
   if (const std::string tables = words.empty() ? "" : topic_tables(words.front());
       !tables.empty()) {
     const std::string advice =
@@ -116,4 +113,4 @@ void add_help(CLI::App& root, Action& action) {
   });
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

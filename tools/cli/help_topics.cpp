@@ -9,15 +9,11 @@
 
 #include "core/base/nearest.hpp"
 #include "sim/check/outcomes.hpp"
-#include "sim/scenario/file/key_tables.hpp"
+#include "sim/host/base/parse.hpp"
+#include "sim/scenario/file/schema/key_tables.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
-
-const sim::PropertyRow* find_property(std::string_view name) {
-  const auto* row = std::ranges::find(sim::kProperties, name, &sim::PropertyRow::name);
-  return row == sim::kProperties.end() ? nullptr : row;
-}
 
 /// In the order of the reference.
 std::vector<sim::PropertyRow> listed_properties() {
@@ -74,8 +70,7 @@ std::string advice_on_parts(const std::string& tables, std::string_view word) {
   std::vector<std::string_view> titles;
   std::vector<std::string_view> names;
   for (std::string_view rest = tables; !rest.empty();) {
-    const std::string_view line = rest.substr(0, rest.find('\n'));
-    rest.remove_prefix(std::min(line.size() + 1, rest.size()));
+    const std::string_view line = take_line(rest);
     if (line.starts_with("## ")) names.push_back(titles.emplace_back(line.substr(3)));
     if (line.starts_with("| `")) names.push_back(line.substr(3, line.find('`', 3) - 3));
   }
@@ -92,7 +87,7 @@ std::string advice_on_topics(std::string_view word) {
 }
 
 std::string property_help(std::string_view name) {
-  if (const sim::PropertyRow* row = find_property(name)) {
+  if (const sim::PropertyRow* row = sim::find_property(name)) {
     if (row->kind.empty()) return property_help(row->rule);
     return fmt::format("{} ({}): {}", row->name, row->kind, row->rule);
   }
@@ -102,4 +97,4 @@ std::string property_help(std::string_view name) {
   return {};
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

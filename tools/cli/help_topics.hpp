@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 /// The Markdown tables of the topic "scenario" or "checks". Empty for any other word.
 std::string topic_tables(std::string_view topic);
@@ -21,4 +21,4 @@ std::string advice_on_topics(std::string_view word);
 /// The kind and the rule of a property, in one line. Empty if there is no such property.
 std::string property_help(std::string_view name);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

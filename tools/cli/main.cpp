@@ -2,5 +2,5 @@
 #include "tools/cli/program.hpp"
 
 int main(int argc, char** argv) {
-  return snowflk::tools::run_command({}, snowflk::tools::all_commands(), argc, argv);
+  return snowflk::host::cli::run_command({}, snowflk::host::cli::all_commands(), argc, argv);
 }

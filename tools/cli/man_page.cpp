@@ -8,7 +8,7 @@
 
 #include "sim/host/base/build_id.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 /// Without its indentation. roff prints it as it is, so that a reader can copy it into a shell.
@@ -96,4 +96,4 @@ std::string man_page(const std::string& command, const std::string& help,
   return page + ".PP\nThe manual is in share/doc/snowflk of the installation, such as /usr.\n";
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

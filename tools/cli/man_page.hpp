@@ -4,7 +4,7 @@
 #include <span>
 #include <string>
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 /// "snowflk-sim-run" for "snowflk sim run".
 std::string man_name(std::string command);
@@ -13,4 +13,4 @@ std::string man_name(std::string command);
 std::string man_page(const std::string& command, const std::string& help,
                      std::span<const std::string> related);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

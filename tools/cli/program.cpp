@@ -6,7 +6,7 @@
 #include "sim/host/base/user_code.hpp"
 #include "snowflk/protocol.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 // A program with a user's Raft has no server, and the bundled scenarios expect our own Raft.
 Subcommands all_commands() {
@@ -47,23 +47,23 @@ Subcommands all_commands() {
   return kAll;
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli
 
 namespace snowflk {
 
 int run_program(const AnyType& type, int argc, char** argv) {
-  if (argc > 0) tools::set_program_name(argv[0]);
-  if (const auto wrong = typed::invalid(type)) return static_cast<int>(tools::refuse(*wrong));
+  if (argc > 0) host::set_program_name(argv[0]);
+  if (const auto wrong = typed::invalid(type)) return static_cast<int>(host::refuse(*wrong));
   // One process may run the programs of several types, one after the other.
-  const tools::UserCode code{&type, nullptr};
-  return tools::run_command(code.target(), tools::all_commands(), argc, argv);
+  const host::UserCode code{type};
+  return host::cli::run_command(code.target(), host::cli::all_commands(), argc, argv);
 }
 
 int run_program(const AnyProtocol& raft, int argc, char** argv) {
-  if (argc > 0) tools::set_program_name(argv[0]);
-  if (const auto wrong = sim::invalid(raft)) return static_cast<int>(tools::refuse(*wrong));
-  const tools::UserCode code{nullptr, &raft};
-  return tools::run_command(code.target(), tools::all_commands(), argc, argv);
+  if (argc > 0) host::set_program_name(argv[0]);
+  if (const auto wrong = sim::invalid(raft)) return static_cast<int>(host::refuse(*wrong));
+  const host::UserCode code{raft};
+  return host::cli::run_command(code.target(), host::cli::all_commands(), argc, argv);
 }
 
 }  // namespace snowflk

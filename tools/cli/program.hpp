@@ -3,8 +3,8 @@
 
 #include "tools/cli/base/command_line.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 Subcommands all_commands();
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -4,14 +4,13 @@
 #include "sim/host/node/with_program.hpp"
 #include "tools/cli/base/command_line.hpp"
 
-snowflk::tools::Exit snowflk::tools::run_with_program(const Target&, ProgramOptions&,
-                                                      const Action&) {
+snowflk::host::Exit snowflk::host::run_with_program(const Target&, ProgramOptions&, const Action&) {
   return refuse("--node needs the whole command: tools/build snowflk");
 }
 
 int main(int argc, char** argv) {
-  namespace tools = snowflk::tools;
-  static constexpr tools::Subcommand kCommands[] = {
-      tools::with_node("run", tools::add_sim_run), tools::with_node("swarm", tools::add_sim_swarm)};
-  return tools::run_command({}, kCommands, argc, argv);
+  namespace cli = snowflk::host::cli;
+  static constexpr cli::Subcommand kCommands[] = {cli::with_node("run", cli::add_sim_run),
+                                                  cli::with_node("swarm", cli::add_sim_swarm)};
+  return cli::run_command({}, kCommands, argc, argv);
 }

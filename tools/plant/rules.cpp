@@ -138,9 +138,7 @@ std::vector<Change> changes_of(const File& file) {
     spared = (spared && !begins) || code.contains("SNOWFLK_") || code.contains("static_assert") ||
              code.contains("constexpr");
     if (!spared && lines[at].starts_with("  ")) {
-      Rules rules{code,
-                  {.path = file.path, .line = at + 1, .rule = {}, .before = {}, .after = {}},
-                  changes};
+      Rules rules{code, {.path = file.path, .line = at + 1}, changes};
       if (begins) rules.drop_statement();
       if (begins) rules.change_condition();
       if (!code.contains('"')) rules.shift_bounds();

@@ -17,9 +17,9 @@ namespace snowflk::plant {
 struct Change {
   std::string path;
   std::size_t line = 0;  // 1 is the first
-  std::string_view rule;
-  std::string before;
-  std::string after;
+  std::string_view rule{};
+  std::string before{};
+  std::string after{};
 };
 
 std::vector<Change> changes_of(const File& file);

@@ -47,6 +47,7 @@ constexpr std::array kCoreAndSim{
     Word{"thread_local", Edges::both, kThread},
     Word{"float", Edges::both, kExact},
     Word{"double", Edges::both, kExact},
+    Word{"<unistd.h>", Edges::none, "system calls belong in sim/host or real"},
     Word{"getenv", Edges::both, "settings come in as arguments"},
     Word{"__DATE__", Edges::both, "two builds of one source must be equal"},
     Word{"__TIME__", Edges::both, "two builds of one source must be equal"},

@@ -7,12 +7,13 @@
 #include <string>
 #include <utility>
 
+#include "sim/base/properties.hpp"
 #include "sim/base/violation.hpp"
 
 namespace snowflk::sim {
 
 inline Violation against_interface(std::string what) {
-  return {.property = "interface", .kind = ViolationKind::safety, .sentence = std::move(what)};
+  return violation_of("interface", std::move(what));
 }
 
 /// The node has crashed, or an assertion in it has failed. Two such failures are alike if their
@@ -20,8 +21,7 @@ inline Violation against_interface(std::string what) {
 inline Violation fatal(const std::string& what) {
   std::string rule = what;
   std::erase_if(rule, [](char letter) { return letter >= '0' && letter <= '9'; });
-  return {
-      .property = "assertion", .kind = ViolationKind::assertion, .sentence = what, .rule = rule};
+  return violation_of("assertion", what, rule);
 }
 
 /// The rule of a node that does not return. Each repetition of such a run takes seconds.

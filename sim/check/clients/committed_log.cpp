@@ -13,7 +13,8 @@ void CommittedLog::first_applied(const StepView& view, const node::Applied& appl
   entry.client_events = view.client_events;
   entry.applied_by = view.node;
   entry.applied_at = view.at;
-  if (view.state == nullptr) return;  // Only full nodes have timestamps and versions.
+  // Depends on the kind of node: the log checkers are shared, but only full nodes have timestamps.
+  if (view.state == nullptr) return;
   entry.time = view.state->store().time_at(applied.index);
   entry.version = view.state->versions().in_use(applied.index);
   if (entries_.size() == 1) bounds_ = view.state->options().bounds;

@@ -23,10 +23,7 @@ struct CommittedEntry {
 class CommittedLog {
  public:
   void observe(const StepView& view) {
-    for_each_event(view, Overloaded{
-                             [&](const node::Applied& applied) { first_applied(view, applied); },
-                             [](const auto&) {},
-                         });
+    for_each_event(view, [&](const node::Applied& applied) { first_applied(view, applied); });
   }
   /// Entry i has index i + 1.
   [[nodiscard]] const std::vector<CommittedEntry>& entries() const { return entries_; }

@@ -35,11 +35,9 @@ HistoryVerdict judge_history(const History& history, const CommittedLog& log, u6
   if (both.finding) {
     both.finding->sentence = told_by_both(*both.finding, verdict);
   } else if (verdict.judgement == Judgement::not_linearizable) {
-    both.finding =
-        Violation{.property = "linearizability",
-                  .kind = ViolationKind::linearizability,
-                  .sentence = verdict.sentence + ". The log disagrees: it explains every operation",
-                  .rule = std::string{kOnlyBySearch}};
+    both.finding = violation_of(
+        "linearizability", verdict.sentence + ". The log disagrees: it explains every operation",
+        std::string{kOnlyBySearch});
   }
   return both;
 }

@@ -10,11 +10,6 @@
 namespace snowflk::sim {
 namespace {
 
-Violation violation(std::string_view property, ViolationKind kind, std::string sentence) {
-  return Violation{
-      .property = std::string{property}, .kind = kind, .sentence = std::move(sentence)};
-}
-
 std::string joined(std::span<const std::string_view> words) {
   std::string text;
   for (const std::string_view word : words) {
@@ -56,11 +51,11 @@ class LogOrder {
 
   Finding unknown_entry() const {
     const u64 entry = replay_.size();
-    return violation("acknowledged_survives", ViolationKind::safety,
-                     "entry " + std::to_string(entry + 1) + " of term " +
-                         std::to_string(log_.entries()[entry].term.value) + ", applied by node " +
-                         text_of(log_.entries()[entry].applied_by) +
-                         ", was not requested by any client");
+    return violation_of("acknowledged_survives",
+                        "entry " + std::to_string(entry + 1) + " of term " +
+                            std::to_string(log_.entries()[entry].term.value) +
+                            ", applied by node " + text_of(log_.entries()[entry].applied_by) +
+                            ", was not requested by any client");
   }
 
   // ---- Writes: entries and operations, one to one ---------------------------------------------
@@ -123,12 +118,12 @@ class LogOrder {
   }
 
   Finding not_asked_for(const typename Replay::Class& some, u64 entry) const {
-    return violation("linearizability", ViolationKind::linearizability,
-                     "entry " + std::to_string(entry + 1) + " of term " +
-                         std::to_string(log_.entries()[entry].term.value) + " (" +
-                         joined(some.words) +
-                         ") matches no request of a client: a command was executed twice or "
-                         "despite a refusal, or its reply differs");
+    return violation_of("linearizability",
+                        "entry " + std::to_string(entry + 1) + " of term " +
+                            std::to_string(log_.entries()[entry].term.value) + " (" +
+                            joined(some.words) +
+                            ") matches no request of a client: a command was executed twice or "
+                            "despite a refusal, or its reply differs");
   }
 
   Finding not_there(OperationId id, std::span<const u64> entries) const {
@@ -136,12 +131,11 @@ class LogOrder {
     for (const u64 entry : entries) {
       const bool taken = std::ranges::find(positions_, entry + 1) != positions_.end();
       if (taken) continue;
-      return violation("linearizability", ViolationKind::linearizability,
-                       what + " contradicts entry " + std::to_string(entry + 1) +
-                           " of the log, whose reply is " + reply_text(replay_.reply(entry)));
+      return violation_of("linearizability",
+                          what + " contradicts entry " + std::to_string(entry + 1) +
+                              " of the log, whose reply is " + reply_text(replay_.reply(entry)));
     }
-    return violation("acknowledged_survives", ViolationKind::safety,
-                     what + " is in no committed entry");
+    return violation_of("acknowledged_survives", what + " is in no committed entry");
   }
 
   /// Writes that a client sends at once take effect in the order in which it sent them.
@@ -157,11 +151,10 @@ class LogOrder {
       if (operation(id).outcome != Outcome::ok || positions_[id.value] == kNowhere) continue;
       const auto [before, first] = newest.try_emplace(operation(id).process % kProcessStep, id);
       if (!first && positions_[before->second.value] > positions_[id.value]) {
-        return violation("client_order", ViolationKind::safety,
-                         describe(history_, id) +
-                             " took effect before an earlier command of the "
-                             "same client: " +
-                             describe(history_, before->second));
+        return violation_of("client_order", describe(history_, id) +
+                                                " took effect before an earlier command of the "
+                                                "same client: " +
+                                                describe(history_, before->second));
       }
       before->second = id;
     }
@@ -214,10 +207,10 @@ class LogOrder {
       positions_[id.value] = entries;
       return std::nullopt;
     }
-    return violation("linearizability", ViolationKind::linearizability,
-                     describe(history_, id) + " fits no state between entry " +
-                         std::to_string(oldest) + ", which others had seen before, and entry " +
-                         std::to_string(newest) + ", the last one applied by then");
+    return violation_of("linearizability",
+                        describe(history_, id) + " fits no state between entry " +
+                            std::to_string(oldest) + ", which others had seen before, and entry " +
+                            std::to_string(newest) + ", the last one applied by then");
   }
 
   const History& history_;
@@ -245,16 +238,17 @@ Finding judge_by_type(const History& history, const CommittedLog& log, const kv:
   SNOWFLK_ASSERT(known);
   for (u64 entry = 0; entry < size; ++entry) {
     if (kept.reply(entry) == rebuilt.reply(entry)) continue;
-    return violation("rebuilt_state", ViolationKind::safety,
-                     "entry " + std::to_string(entry + 1) + " (" +
-                         joined(kept.classes()[kept.class_of(entry)].words) +
-                         ") is answered with " + reply_text(kept.reply(entry)) +
-                         " by replicas, and "
-                         "with " +
-                         reply_text(rebuilt.reply(entry)) +
-                         " by a state that was rebuilt from its encoding. Does apply() depend on "
-                         "the order in a hash table, on an address or on something that is no "
-                         "field?");
+    return violation_of(
+        "rebuilt_state",
+        "entry " + std::to_string(entry + 1) + " (" +
+            joined(kept.classes()[kept.class_of(entry)].words) + ") is answered with " +
+            reply_text(kept.reply(entry)) +
+            " by replicas, and "
+            "with " +
+            reply_text(rebuilt.reply(entry)) +
+            " by a state that was rebuilt from its encoding. Does apply() depend on "
+            "the order in a hash table, on an address or on something that is no "
+            "field?");
   }
   return std::nullopt;
 }

@@ -176,9 +176,7 @@ PlainRun::PlainRun(const History& history, const CommittedLog& log, const WorldO
   const auto merged = merge_calls(
       history, [&](std::string_view name) { return has_flag(service, name, kv::kReadOnly); });
   if (merged && merged->differing) {
-    finding_ = Violation{.property = "exactly_once",
-                         .kind = ViolationKind::linearizability,
-                         .sentence = repeated_call_text(history, *merged->differing)};
+    finding_ = violation_of("exactly_once", repeated_call_text(history, *merged->differing));
   }
   history_ = merged ? merged->history : history;
   for (const OperationId id : of_node) {

@@ -1,4 +1,4 @@
-// A cluster at rest answers each read.
+// A quiescent cluster answers each read.
 #pragma once
 
 #include <optional>
@@ -11,8 +11,8 @@ namespace snowflk::sim {
 inline constexpr Duration kAnswerTimeout = seconds(3);
 
 /// The final read that must have an answer and has none. The exceptions:
-/// - an impatient client may leave while its answer is under way;
-/// - a read may find rot, and then that node stops answering others too;
+/// - an impatient client may leave while its answer is in flight;
+/// - a read may find corruption, and then that node stops answering others too;
 /// - a single node refuses the read of a damaged value;
 /// - the clients can send more reads at once than a node lets wait.
 std::optional<Clients::FinalRead> unanswered_read(const World& world);

@@ -1,4 +1,4 @@
-// The certificate that excuses a run which does not converge: it shows why the cluster cannot go
+// The certificate that exempts a run which does not converge: it shows why the cluster cannot go
 // on.
 //
 // It is data, not a verdict. certify() collects it. why_invalid() checks each claim against the
@@ -36,7 +36,7 @@ struct Certificate {
 
 Certificate certify(const World& world, const CommittedLog& committed);
 
-/// The first claim that does not hold, as a sentence. Nothing: the certificate is valid, so no
+/// The first claim that does not hold, as a message. Nothing: the certificate is valid, so no
 /// majority is possible.
 std::optional<std::string> why_invalid(const Certificate& certificate, const World& world,
                                        const CommittedLog& committed);

@@ -13,7 +13,8 @@ bool is_in_core(const World& world, NodeId node);
 u32 core_size(const World& world);
 /// Fewer than half of the voters refuse or are left out.
 bool majority_is_possible(const World& world);
-/// Every node that takes part is up and has read its directory. Before that it may still find rot.
+/// Every node that takes part is up and has read its directory. Before that it may still find
+/// corruption.
 bool all_have_started(const World& world);
 bool anybody_is_left_out(const World& world);
 /// The term of the leader; 0: there is none.

@@ -22,10 +22,6 @@ bool all_follow(const World& world, NodeId leader) {
   });
 }
 
-Violation not_serving(std::string sentence) {
-  return {.property = "serving", .kind = ViolationKind::liveness, .sentence = std::move(sentence)};
-}
-
 }  // namespace
 
 ReadRound::ReadRound(const World& world)
@@ -35,12 +31,13 @@ ReadRound::ReadRound(const World& world)
       term_(leading_term(world)),
       incarnations_(rules_of(world).repair_count(world)) {}
 
-Finding ReadRound::judge(const World& world) const {
+Finding ReadRound::check(const World& world) const {
   if (world.options().safety_only || !core_leads_ || core_size(world) != core_) return std::nullopt;
   const auto read = unanswered_read(world);
   if (!read) return std::nullopt;
-  return not_serving(fmt::format("the cluster was at rest, but n{} did not answer operation {}",
-                                 read->node.value, read->operation.value + 1));
+  return violation_of("serving",
+                      fmt::format("the cluster was at rest, but n{} did not answer operation {}",
+                                  read->node.value, read->operation.value + 1));
 }
 
 bool ReadRound::was_disturbed(const World& world) const {
@@ -48,10 +45,11 @@ bool ReadRound::was_disturbed(const World& world) const {
          rules_of(world).repair_count(world) != incarnations_;
 }
 
-Finding judge_failed_write(const World& world, NodeId node, VirtualTime limit) {
+Finding check_failed_write(const World& world, NodeId node, VirtualTime limit) {
   if (world.now() < limit) return std::nullopt;
-  return not_serving(fmt::format("{} after the healing, n{} takes part but accepts no write",
-                                 print(world.options().converge_within), node.value));
+  return violation_of("serving",
+                      fmt::format("{} after the healing, n{} takes part but accepts no write",
+                                  print(world.options().converge_within), node.value));
 }
 
 }  // namespace snowflk::sim

@@ -1,4 +1,4 @@
-// The property `serving`: a cluster at rest answers reads, and each node that takes part accepts
+// The property `serving`: a quiescent cluster answers reads, and each node that takes part accepts
 // writes.
 #pragma once
 
@@ -7,13 +7,13 @@
 
 namespace snowflk::sim {
 
-/// Judges one round of final reads. It is made when the round begins.
+/// Checks one round of final reads. It is made when the round begins.
 class ReadRound {
  public:
   explicit ReadRound(const World& world);
 
-  /// REQUIRES: the cluster is at rest again.
-  [[nodiscard]] Finding judge(const World& world) const;
+  /// REQUIRES: the cluster is quiescent again.
+  [[nodiscard]] Finding check(const World& world) const;
   /// Whether an election or a repair may have cost a read its answer.
   [[nodiscard]] bool was_disturbed(const World& world) const;
 
@@ -25,7 +25,7 @@ class ReadRound {
   u64 incarnations_;
 };
 
-/// Judges a write that `node` has not accepted. It may do so until `limit`.
-Finding judge_failed_write(const World& world, NodeId node, VirtualTime limit);
+/// Checks a write that `node` has not accepted. It may do so until `limit`.
+Finding check_failed_write(const World& world, NodeId node, VirtualTime limit);
 
 }  // namespace snowflk::sim

@@ -20,39 +20,38 @@ std::optional<Violation> misread(NodeId node, const FrameDelivered& frame,
   const std::string sender = "node " + std::to_string(frame.from.value);
   if (frame.damaged) {
     if (fault) return std::nullopt;
-    return Violation{.property = "damaged_frame",
-                     .kind = ViolationKind::safety,
-                     .sentence = reader + " accepted a frame from " + sender +
-                                 " in which a bit was flipped on the way"};
+    return violation_of("damaged_frame", reader + " accepted a frame from " + sender +
+                                             " in which a bit was flipped on the way");
   }
-  const auto broken = [&](ViolationKind kind, const std::string& what, const char* then = "") {
-    return Violation{.property = "foreign_frame",
-                     .kind = kind,
-                     .sentence = sender + " sent " + reader + " a frame " + what + ", and " +
-                                 reader + " " + text_of_fault(fault) + then};
+  const auto broken = [&](ViolatedProperty property, const std::string& what,
+                          const char* then = "") {
+    return violation_of(property, sender + " sent " + reader + " a frame " + what + ", and " +
+                                      reader + " " + text_of_fault(fault) + then);
   };
   if (!understand(frame.ahead, 0)) {
     if (fault == wire::FrameFault::version) return std::nullopt;
-    return broken(ViolationKind::safety,
+    return broken({"foreign_frame", ViolationKind::safety},
                   "whose version differs from the reader's by more than one");
   }
   if (frame.foreign) {
     const std::string news = "of a kind that the reader does not know";
-    if (fault != wire::FrameFault::kind) return broken(ViolationKind::safety, news);
+    if (fault != wire::FrameFault::kind)
+      return broken({"foreign_frame", ViolationKind::safety}, news);
     if (frame.channel == node::Channel::datagram || !wire::ends_stream(*fault)) return std::nullopt;
-    return broken(ViolationKind::liveness, news, " and closed the stream");
+    return broken({"foreign_frame", ViolationKind::liveness}, news, " and closed the stream");
   }
   if (fault != wire::FrameFault::version && fault != wire::FrameFault::kind) return std::nullopt;
-  return broken(ViolationKind::liveness, "whose version differs from the reader's by one at most");
+  return broken({"foreign_frame", ViolationKind::liveness},
+                "whose version differs from the reader's by one at most");
 }
 
 }  // namespace
 
-Finding frame_reading(const StepRecord& record, Judged& judged) {
+Finding frame_reading(const StepRecord& record, CheckedProperties& checked) {
   const auto* frame = std::get_if<FrameDelivered>(&record.what);
   if (frame == nullptr || !frame->is_read) return std::nullopt;
-  if (frame->damaged) judged.note("damaged_frame");
-  if (frame->ahead != 0) judged.note("foreign_frame");
+  if (frame->damaged) checked.note("damaged_frame");
+  if (frame->ahead != 0) checked.note("foreign_frame");
   const bool is_plain = !frame->damaged && !frame->foreign && frame->ahead == 0;
   if (is_plain && frame->channel != node::Channel::stream) return std::nullopt;
   return misread(record.node, *frame, frame_refusal(record.effects->events));

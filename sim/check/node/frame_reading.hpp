@@ -7,6 +7,6 @@
 
 namespace snowflk::sim {
 
-Finding frame_reading(const StepRecord& record, Judged& judged);
+Finding frame_reading(const StepRecord& record, CheckedProperties& checked);
 
 }  // namespace snowflk::sim

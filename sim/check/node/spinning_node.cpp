@@ -6,10 +6,8 @@ namespace snowflk::sim {
 namespace {
 
 Violation spins(const StepView& view, const std::string& how) {
-  return Violation{
-      .property = "spinning_node",
-      .kind = ViolationKind::liveness,
-      .sentence = "node " + text_of(view.node) + " " + how + " (seen at " + text_of(view.at) + ")"};
+  return violation_of("spinning_node", "node " + text_of(view.node) + " " + how + " (seen at " +
+                                           text_of(view.at) + ")");
 }
 
 }  // namespace
@@ -27,8 +25,7 @@ Finding SpinningNode::observe(const StepView& view) {
   }
 
   // One merge may follow another at once, and each goes through all keys.
-  for_each_event(
-      view, Overloaded{[&](const node::FilesMerged&) { activity.wakes = 0; }, [](const auto&) {}});
+  for_each_event(view, [&](const node::FilesMerged&) { activity.wakes = 0; });
   if (!view.woken_in_vain) return std::nullopt;
   if (view.task && std::exchange(activity.task, *view.task) != *view.task) activity.wakes = 0;
   if (view.at - activity.window > kWindow || activity.applied != view.applied) {

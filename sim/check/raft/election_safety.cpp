@@ -6,24 +6,18 @@ namespace snowflk::sim {
 
 Finding ElectionSafety::observe(const StepView& view) {
   Finding finding;
-  for_each_event(
-      view, Overloaded{
-                [&](const raft::BecameLeader& elected) {
-                  view.note_checked("election_safety");
-                  const auto [at, first] =
-                      leaders_.try_emplace(elected.term, Elected{.node = view.node, .at = view.at});
-                  if (first || finding) return;
-                  if (may_lead_again_ && at->second.node == view.node) return;
-                  finding = Violation{
-                      .property = "election_safety",
-                      .kind = ViolationKind::safety,
-                      .sentence = "node " + text_of(view.node) + " became leader of term " +
-                                  std::to_string(elected.term.value) + " at " + text_of(view.at) +
-                                  ", but node " + text_of(at->second.node) +
-                                  " has led that term since " + text_of(at->second.at)};
-                },
-                [](const auto&) {},
-            });
+  for_each_event(view, [&](const raft::BecameLeader& elected) {
+    view.note_checked("election_safety");
+    const auto [at, first] =
+        leaders_.try_emplace(elected.term, Elected{.node = view.node, .at = view.at});
+    if (first || finding) return;
+    if (may_lead_again_ && at->second.node == view.node) return;
+    finding = violation_of("election_safety",
+                           "node " + text_of(view.node) + " became leader of term " +
+                               std::to_string(elected.term.value) + " at " + text_of(view.at) +
+                               ", but node " + text_of(at->second.node) +
+                               " has led that term since " + text_of(at->second.at));
+  });
   return finding;
 }
 

@@ -6,34 +6,30 @@ namespace snowflk::sim {
 namespace {
 
 Violation violation(const StepView& view, Term term, const std::string& what) {
-  return Violation{.property = "leader_append_only",
-                   .kind = ViolationKind::safety,
-                   .sentence = "node " + text_of(view.node) + ", the leader of term " +
-                               std::to_string(term.value) + ", " + what + " at " +
-                               text_of(view.at)};
+  return violation_of("leader_append_only", "node " + text_of(view.node) + ", the leader of term " +
+                                                std::to_string(term.value) + ", " + what + " at " +
+                                                text_of(view.at));
 }
 
 }  // namespace
 
 Finding LeaderAppendOnly::observe(const StepView& view) {
   Finding finding;
-  for_each_event(view, Overloaded{
-                           [&](const raft::BecameLeader& elected) {
-                             leading_[view.node] = Leading{.term = elected.term,
-                                                           .last_index = elected.last_log_index,
-                                                           .last_term = {}};
-                           },
-                           [&](const raft::LogTruncated& truncated) {
-                             const auto leads = leading_.find(view.node);
-                             if (leads == leading_.end() || finding) return;
-                             finding = violation(view, leads->second.term,
-                                                 "dropped its entries from index " +
-                                                     std::to_string(truncated.from.value) + " on");
-                           },
-                           [&](const raft::SteppedDown&) { leading_.erase(view.node); },
-                           [&](const node::Started&) { leading_.erase(view.node); },
-                           [](const auto&) {},
-                       });
+  for_each_event(
+      view,
+      [&](const raft::BecameLeader& elected) {
+        leading_[view.node] =
+            Leading{.term = elected.term, .last_index = elected.last_log_index, .last_term = {}};
+      },
+      [&](const raft::LogTruncated& truncated) {
+        const auto leads = leading_.find(view.node);
+        if (leads == leading_.end() || finding) return;
+        finding = violation(
+            view, leads->second.term,
+            "dropped its entries from index " + std::to_string(truncated.from.value) + " on");
+      },
+      [&](const raft::SteppedDown&) { leading_.erase(view.node); },
+      [&](const node::Started&) { leading_.erase(view.node); });
   const auto leads = leading_.find(view.node);
   if (leads == leading_.end() || view.log == nullptr) return finding;
   view.note_checked("leader_append_only");

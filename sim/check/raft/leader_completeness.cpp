@@ -6,18 +6,15 @@ namespace snowflk::sim {
 
 Finding LeaderCompleteness::observe(const StepView& view) {
   Finding finding;
-  for_each_event(view, Overloaded{
-                           [&](const raft::BecameLeader& leader) {
-                             leading_[view.node] = leader.term;
-                             if (!finding) finding = elected(view, leader.term);
-                           },
-                           [&](const raft::CommitAdvanced& advanced) {
-                             committed(view, advanced.commit_index);
-                           },
-                           [&](const raft::SteppedDown&) { leading_.erase(view.node); },
-                           [&](const node::Started&) { leading_.erase(view.node); },
-                           [](const auto&) {},
-                       });
+  for_each_event(
+      view,
+      [&](const raft::BecameLeader& leader) {
+        leading_[view.node] = leader.term;
+        if (!finding) finding = elected(view, leader.term);
+      },
+      [&](const raft::CommitAdvanced& advanced) { committed(view, advanced.commit_index); },
+      [&](const raft::SteppedDown&) { leading_.erase(view.node); },
+      [&](const node::Started&) { leading_.erase(view.node); });
   return finding;
 }
 
@@ -37,14 +34,12 @@ Finding LeaderCompleteness::elected(const StepView& view, Term term) const {
     if (in_term >= term) break;
     view.note_checked("leader_completeness");
     if (view.log->contains(last.index, last.term)) continue;
-    return Violation{.property = "leader_completeness",
-                     .kind = ViolationKind::safety,
-                     .sentence = "node " + text_of(view.node) + " became leader of term " +
-                                 std::to_string(term.value) + " at " + text_of(view.at) +
-                                 " without entry " + std::to_string(last.index.value) +
-                                 " of term " + std::to_string(last.term.value) + ", which node " +
-                                 text_of(last.leader) + " committed in term " +
-                                 std::to_string(in_term.value)};
+    return violation_of(
+        "leader_completeness",
+        "node " + text_of(view.node) + " became leader of term " + std::to_string(term.value) +
+            " at " + text_of(view.at) + " without entry " + std::to_string(last.index.value) +
+            " of term " + std::to_string(last.term.value) + ", which node " + text_of(last.leader) +
+            " committed in term " + std::to_string(in_term.value));
   }
   return std::nullopt;
 }

@@ -7,12 +7,10 @@ namespace {
 
 Violation violation(const StepView& view, LogIndex index, Term term, NodeId other,
                     const std::string& what) {
-  return Violation{.property = "log_matching",
-                   .kind = ViolationKind::safety,
-                   .sentence = "nodes " + text_of(other) + " and " + text_of(view.node) +
-                               " have an entry of index " + std::to_string(index.value) +
-                               " and term " + std::to_string(term.value) + ", but " + what +
-                               " (seen at " + text_of(view.at) + ")"};
+  return violation_of("log_matching", "nodes " + text_of(other) + " and " + text_of(view.node) +
+                                          " have an entry of index " + std::to_string(index.value) +
+                                          " and term " + std::to_string(term.value) + ", but " +
+                                          what + " (seen at " + text_of(view.at) + ")");
 }
 
 }  // namespace
@@ -25,20 +23,18 @@ Finding LogMatching::observe(const StepView& view) {
   const auto keep_first = [&](Finding found) {
     if (!finding) finding = std::move(found);
   };
-  for_each_event(view,
-                 Overloaded{
-                     [&](const raft::EntriesAppended& some) {
-                       if (!has_log || some.count == 0) return;
-                       view.note_checked("log_matching");
-                       keep_first(appended(view, some.first, some.first + (some.count - 1)));
-                     },
-                     [&](const node::Started& started) {
-                       if (!has_log) return;
-                       keep_first(appended(view, view.log->first_index(), started.last_index));
-                     },
-                     [&](const node::Applied& entry) { keep_first(applied(view, entry)); },
-                     [](const auto&) {},
-                 });
+  for_each_event(
+      view,
+      [&](const raft::EntriesAppended& some) {
+        if (!has_log || some.count == 0) return;
+        view.note_checked("log_matching");
+        keep_first(appended(view, some.first, some.first + (some.count - 1)));
+      },
+      [&](const node::Started& started) {
+        if (!has_log) return;
+        keep_first(appended(view, view.log->first_index(), started.last_index));
+      },
+      [&](const node::Applied& entry) { keep_first(applied(view, entry)); });
   return finding;
 }
 

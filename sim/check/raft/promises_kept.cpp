@@ -20,10 +20,7 @@ std::optional<std::pair<Term, NodeId>> vote_in(const node::Send& send, NodeId se
 
 Finding VoteOnce::observe(const StepView& view) {
   Finding forgotten;
-  for_each_event(view, Overloaded{
-                           [&](const node::Started&) { forgotten = started(view); },
-                           [](const auto&) {},
-                       });
+  for_each_event(view, [&](const node::Started&) { forgotten = started(view); });
   if (forgotten) return forgotten;
   for (const node::Send& send : view.sends) {
     const auto vote = vote_in(send, view.node);
@@ -47,12 +44,10 @@ Finding VoteOnce::voted(const StepView& view, Term term, NodeId candidate) {
   const auto [vote, first] =
       candidates_.try_emplace(Vote{.node = view.node, .term = term}, candidate);
   if (first || vote->second == candidate) return std::nullopt;
-  return Violation{.property = "vote_once",
-                   .kind = ViolationKind::safety,
-                   .sentence = "node " + text_of(view.node) + " voted for node " +
-                               text_of(candidate) + " in term " + std::to_string(term.value) +
-                               " at " + text_of(view.at) + ", but had already voted for node " +
-                               text_of(vote->second)};
+  return violation_of("vote_once", "node " + text_of(view.node) + " voted for node " +
+                                       text_of(candidate) + " in term " +
+                                       std::to_string(term.value) + " at " + text_of(view.at) +
+                                       ", but had already voted for node " + text_of(vote->second));
 }
 
 Finding VoteOnce::started(const StepView& view) const {
@@ -65,11 +60,10 @@ Finding VoteOnce::started(const StepView& view) const {
   // the node itself only stands in later terms.
   const bool keeps = view.voted_for == candidate || view.voted_for == view.node;
   if (view.term == vote.term && keeps) return std::nullopt;
-  return Violation{.property = "vote_once",
-                   .kind = ViolationKind::safety,
-                   .sentence = "node " + text_of(view.node) + " restarted at " + text_of(view.at) +
-                               " without its vote for node " + text_of(candidate) + " in term " +
-                               std::to_string(vote.term.value) + ", which it had already sent"};
+  return violation_of("vote_once",
+                      "node " + text_of(view.node) + " restarted at " + text_of(view.at) +
+                          " without its vote for node " + text_of(candidate) + " in term " +
+                          std::to_string(vote.term.value) + ", which it had already sent");
 }
 
 // ---- Echoes of read rounds --------------------------------------------------------------------
@@ -80,12 +74,11 @@ Finding echoes_own_term(const StepView& view) {
     view.note_checked("echoes_own_term");
     const auto reply = fields_in<raft::ReadRoundReply>(send.frame);
     if (!reply || reply->term >= view.term) continue;
-    return Violation{.property = "echoes_own_term",
-                     .kind = ViolationKind::safety,
-                     .sentence = "node " + text_of(view.node) + ", in term " +
-                                 std::to_string(view.term.value) + ", confirmed node " +
-                                 text_of(send.to) + " as the leader of term " +
-                                 std::to_string(reply->term.value) + " at " + text_of(view.at)};
+    return violation_of("echoes_own_term",
+                        "node " + text_of(view.node) + ", in term " +
+                            std::to_string(view.term.value) + ", confirmed node " +
+                            text_of(send.to) + " as the leader of term " +
+                            std::to_string(reply->term.value) + " at " + text_of(view.at));
   }
   return std::nullopt;
 }
@@ -95,13 +88,10 @@ Finding echoes_own_term(const StepView& view) {
 Finding AcknowledgedEntries::observe(const StepView& view) {
   Finding finding;
   if (!view.events.empty()) {
-    for_each_event(view,
-                   Overloaded{
-                       [&](const raft::LogTruncated& event) { truncated(view.node, event.from); },
-                       [&](const node::SnapshotReceived& event) { received(view.node, event); },
-                       [&](const node::Started&) { finding = started(view); },
-                       [](const auto&) {},
-                   });
+    for_each_event(
+        view, [&](const raft::LogTruncated& event) { truncated(view.node, event.from); },
+        [&](const node::SnapshotReceived& event) { received(view.node, event); },
+        [&](const node::Started&) { finding = started(view); });
   }
   for (const node::Send& send : view.sends) {
     if (peek_kind(send.frame) != wire::kKindOf<raft::AppendEntriesReply>) continue;
@@ -149,12 +139,11 @@ Finding AcknowledgedEntries::started(const StepView& view) {
   received_.erase(view.node);
   for (u64 index = 1; index <= terms.size(); ++index) {
     if (view.log->contains(LogIndex{index}, terms[index - 1])) continue;
-    return Violation{.property = "acknowledged_entries",
-                     .kind = ViolationKind::safety,
-                     .sentence = "node " + text_of(view.node) + " restarted at " +
-                                 text_of(view.at) + " without entry " + std::to_string(index) +
-                                 " of term " + std::to_string(terms[index - 1].value) +
-                                 ", which it had acknowledged as stored"};
+    return violation_of("acknowledged_entries", "node " + text_of(view.node) + " restarted at " +
+                                                    text_of(view.at) + " without entry " +
+                                                    std::to_string(index) + " of term " +
+                                                    std::to_string(terms[index - 1].value) +
+                                                    ", which it had acknowledged as stored");
   }
   return std::nullopt;
 }

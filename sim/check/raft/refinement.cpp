@@ -38,14 +38,12 @@ struct KeyEvents {
 
 KeyEvents key_events_of(const StepView& view) {
   KeyEvents events;
-  for_each_event(view, Overloaded{
-                           [&](const node::Started&) { events.started = true; },
-                           [&](const node::Restored& e) { events.restored = e.index; },
-                           [&](const node::SnapshotReceived& e) { events.received = e.index; },
-                           [&](const node::FrameRejected&) { events.refused = true; },
-                           [&](const raft::MessageRefused&) { events.refused = true; },
-                           [](const auto&) {},
-                       });
+  for_each_event(
+      view, [&](const node::Started&) { events.started = true; },
+      [&](const node::Restored& e) { events.restored = e.index; },
+      [&](const node::SnapshotReceived& e) { events.received = e.index; },
+      [&](const node::FrameRejected&) { events.refused = true; },
+      [&](const raft::MessageRefused&) { events.refused = true; });
   return events;
 }
 
@@ -245,12 +243,9 @@ void Reading::read_terms(Bytes frame, u32 count) {
 /// as it has appended its no-op.
 bool Reading::was_elected() const {
   bool elected = role_of(view_) == spec::Role::leader;
-  for_each_event(view_, Overloaded{
-                            [&](const raft::BecameLeader& event) {
-                              elected = elected || event.term == view_.term;
-                            },
-                            [](const auto&) {},
-                        });
+  for_each_event(view_, [&](const raft::BecameLeader& event) {
+    elected = elected || event.term == view_.term;
+  });
   return elected;
 }
 
@@ -445,11 +440,9 @@ Finding Refinement::observe(const StepView& view, ActionListener* listener) {
   reading.compare(log_changed);
   reading.speak();
   if (!reading.objection()) return std::nullopt;
-  return Violation{.property = "refinement",
-                   .kind = ViolationKind::safety,
-                   .sentence = "node " + text_of(view.node) + " " + *reading.objection() +
-                               ": no action of the specification allows that (at " +
-                               text_of(view.at) + ")"};
+  return violation_of("refinement", "node " + text_of(view.node) + " " + *reading.objection() +
+                                        ": no action of the specification allows that (at " +
+                                        text_of(view.at) + ")");
 }
 
 }  // namespace snowflk::sim

@@ -6,10 +6,8 @@ namespace snowflk::sim {
 namespace {
 
 Violation violation(const StepView& view, const std::string& what) {
-  return Violation{
-      .property = "state_machine_safety",
-      .kind = ViolationKind::safety,
-      .sentence = "node " + text_of(view.node) + " " + what + " (at " + text_of(view.at) + ")"};
+  return violation_of("state_machine_safety",
+                      "node " + text_of(view.node) + " " + what + " (at " + text_of(view.at) + ")");
 }
 
 }  // namespace
@@ -20,18 +18,15 @@ Finding StateMachineSafety::observe(const StepView& view) {
     if (!finding) finding = std::move(found);
   };
   for_each_event(
-      view, Overloaded{
-                [&](const node::Started& event) { keep_first(started(view, event)); },
-                [&](const node::Restored& event) { keep_first(restored(view, event.index)); },
-                [&](const raft::CommitAdvanced& event) {
-                  keep_first(committed(view, event.commit_index));
-                  // The node has stopped in this step: its log is gone, but the entries count.
-                  if (view.log == nullptr) progress_[view.node].commit_index = event.commit_index;
-                },
-                [&](const node::Applied& event) { keep_first(applied(view, event)); },
-                [&](const raft::LogTruncated& event) { keep_first(truncated(view, event.from)); },
-                [](const auto&) {},
-            });
+      view, [&](const node::Started& event) { keep_first(started(view, event)); },
+      [&](const node::Restored& event) { keep_first(restored(view, event.index)); },
+      [&](const raft::CommitAdvanced& event) {
+        keep_first(committed(view, event.commit_index));
+        // The node has stopped in this step: its log is gone, but the entries count.
+        if (view.log == nullptr) progress_[view.node].commit_index = event.commit_index;
+      },
+      [&](const node::Applied& event) { keep_first(applied(view, event)); },
+      [&](const raft::LogTruncated& event) { keep_first(truncated(view, event.from)); });
   return finding;
 }
 

@@ -2,8 +2,8 @@
 // with cmake/build_id.cmake.
 #include "sim/host/base/build_id.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 std::string_view build_id() { return SNOWFLK_BUILD_ID; }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -5,38 +5,28 @@
 
 #include "sim/host/base/output.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
-class CurrentRun {
+/// Sets this thread's value of type T while the object lives. A thread has one at a time.
+template <class T>
+class Current {
  public:
-  /// The run lasts as long as this object. A thread has one at a time.
-  explicit CurrentRun(std::string repeat_command) { command() = std::move(repeat_command); }
-  CurrentRun(const CurrentRun&) = delete;
-  CurrentRun& operator=(const CurrentRun&) = delete;
-  ~CurrentRun() { command().clear(); }
+  explicit Current(T current) { value() = std::move(current); }
+  Current(const Current&) = delete;
+  Current& operator=(const Current&) = delete;
+  ~Current() { value() = T{}; }
 
-  /// The command that repeats this thread's run; empty if it is in none.
-  static std::string& command() {
-    thread_local std::string current;
+  static T& value() {
+    thread_local T current{};
     return current;
   }
 };
+
+/// The command that repeats this thread's run; empty if it is in none.
+using CurrentRun = Current<std::string>;
 
 /// The output of this thread's story, so that a failed assertion can print what is still in its
 /// buffer.
-class CurrentStory {
- public:
-  /// The story lasts as long as this object.
-  explicit CurrentStory(Output& out) { output() = &out; }
-  CurrentStory(const CurrentStory&) = delete;
-  CurrentStory& operator=(const CurrentStory&) = delete;
-  ~CurrentStory() { output() = nullptr; }
+using CurrentStory = Current<Output*>;
 
-  /// Null if this thread tells no story.
-  static Output*& output() {
-    thread_local Output* current = nullptr;
-    return current;
-  }
-};
-
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

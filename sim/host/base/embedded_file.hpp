@@ -4,7 +4,7 @@
 #include <span>
 #include <string_view>
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 struct EmbeddedFile {
   std::string_view path;  // "replication/figure8.json"
@@ -18,4 +18,4 @@ struct EmbeddedFile {
   }
 };
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

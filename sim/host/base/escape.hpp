@@ -1,13 +1,13 @@
 // Abandons a call that cannot return, without ending the process. No destructors run.
 //
-// Prefer a worker process (sim/workers). This is for callers that need what is in their memory
-// afterwards: the story of a run, its timeline, or the states of the exhaustive search.
+// Prefer a worker process (sim/base/workers.hpp). This is for callers that need what is in their
+// memory afterwards: the story of a run, its timeline, or the states of the exhaustive search.
 #pragma once
 
 #include <csetjmp>
 #include <functional>
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 // NOLINTBEGIN(cert-err52-cpp, modernize-avoid-setjmp-longjmp): a handler cannot throw through C.
 class Escape {
@@ -35,4 +35,4 @@ class Escape {
 };
 // NOLINTEND(cert-err52-cpp, modernize-avoid-setjmp-longjmp)
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

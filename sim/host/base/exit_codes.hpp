@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string_view>
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 enum class Exit : std::uint8_t {
   pass = 0,
@@ -38,4 +38,4 @@ constexpr std::string_view meaning_of(Exit code) {
   return {};
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

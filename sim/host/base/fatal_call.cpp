@@ -2,12 +2,11 @@
 
 #include <csignal>
 #include <cstring>
-#include <utility>
 
 #include "sim/base/user/node_failure.hpp"
 #include "sim/host/base/escape.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 namespace {
 
 struct GuardedCall {
@@ -40,7 +39,7 @@ std::optional<sim::Violation> survive(const std::function<void()>& call) {
 FatalCall::FatalCall() { sim::call_guard() = survive; }
 FatalCall::~FatalCall() { sim::call_guard() = nullptr; }
 
-void FatalCall::leave(int signal) {
+void FatalCall::abandon(int signal) {
   if (!guarded_call().escape.is_running()) return;
   guarded_call().signal = signal;
   sigset_t blocked;
@@ -50,4 +49,4 @@ void FatalCall::leave(int signal) {
   guarded_call().escape.abandon();
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

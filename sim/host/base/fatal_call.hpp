@@ -1,10 +1,10 @@
-// Lets a run outlive a call in which a user's class crashes, so that its story and page get an end.
+// Lets a run outlive a call in which a user's class crashes, so that its story and report end.
 //
 // Such a call may have damaged any memory. So only a process that shows one run does this. A worker
 // that has further seeds to run dies instead.
 #pragma once
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 class FatalCall {
  public:
@@ -15,7 +15,7 @@ class FatalCall {
   FatalCall& operator=(const FatalCall&) = delete;
 
   /// For a signal handler. It returns only if no call can be left. SIGVTALRM means an endless call.
-  static void leave(int signal);
+  static void abandon(int signal);
 };
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

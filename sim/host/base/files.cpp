@@ -13,30 +13,26 @@
 
 #include "sim/host/base/output.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 namespace {
 
 constexpr std::size_t kChunkBytes = 1UL << 20;
 constexpr std::size_t kFileBytesMax = 4UL << 30;
-
-std::unexpected<FileProblem> cannot_read(const std::string& path, int error, Exit exit) {
-  return std::unexpected(
-      FileProblem{.exit = exit, .sentence = path + ": " + std::generic_category().message(error)});
-}
 
 std::expected<std::string, FileProblem> read_to_end(const std::string& path, int descriptor) {
   std::string text;
   std::size_t size = 0;
   for (;;) {
     if (size > kFileBytesMax) {
-      return std::unexpected(FileProblem{
-          .exit = Exit::usage, .sentence = path + ": it has more than 4 GiB, or does not end"});
+      return std::unexpected(
+          FileProblem{Exit::usage, path + ": it has more than 4 GiB, or does not end"});
     }
     text.resize(size + kChunkBytes);
     const ssize_t count = ::read(descriptor, text.data() + size, kChunkBytes);
     if (count < 0 && errno == EINTR) continue;
     if (count < 0) {
-      return cannot_read(path, errno, errno == EISDIR ? Exit::usage : Exit::environment);
+      return std::unexpected(
+          io_problem(path, errno, errno == EISDIR ? Exit::usage : Exit::environment));
     }
     size += static_cast<std::size_t>(count);
     if (count == 0) break;
@@ -58,20 +54,27 @@ int write_and_sync(const std::string& path, std::string_view text) {
 
 }  // namespace
 
+FileProblem io_problem(const std::string& path, int error, Exit exit) {
+  return {exit, path + ": " + std::generic_category().message(error)};
+}
+
+FileProblem line_problem(const std::string& path, std::uint64_t line, std::string_view message) {
+  return {Exit::usage, fmt::format("{}:{}: {}", path, line, message)};
+}
+
 Exit refuse(const FileProblem& problem) {
-  complain(problem.sentence);
+  complain(problem.message);
   return problem.exit;
 }
 
 std::expected<std::string, FileProblem> read_file(const std::string& path) {
   if (path == "-") return read_to_end("standard input", STDIN_FILENO);
   const int descriptor = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
-  if (descriptor < 0) return cannot_read(path, errno, Exit::usage);
+  if (descriptor < 0) return std::unexpected(io_problem(path, errno, Exit::usage));
   struct stat status{};
   if (::fstat(descriptor, &status) == 0 && (S_ISCHR(status.st_mode) || S_ISBLK(status.st_mode))) {
     ::close(descriptor);
-    return std::unexpected(
-        FileProblem{.exit = Exit::usage, .sentence = path + ": is a device, not a file"});
+    return std::unexpected(FileProblem{Exit::usage, path + ": is a device, not a file"});
   }
   auto text = read_to_end(path, descriptor);
   ::close(descriptor);
@@ -88,9 +91,14 @@ std::optional<FileProblem> write_file(const std::string& path, std::string_view 
   if (is_replaced && error == 0 && std::rename(written.c_str(), path.c_str()) != 0) error = errno;
   if (error == 0) return std::nullopt;
   if (is_replaced) ::unlink(written.c_str());
-  return FileProblem{.exit = Exit::environment,
-                     .sentence = fmt::format("{}: cannot be written: {}", path,
-                                             std::generic_category().message(error))};
+  return FileProblem{Exit::environment, fmt::format("{}: cannot be written: {}", path,
+                                                    std::generic_category().message(error))};
+}
+
+bool save_file(const std::string& path, std::string_view text) {
+  const auto problem = write_file(path, text);
+  if (problem) complain(problem->message);
+  return !problem;
 }
 
 bool overwrite_file(const std::string& path, std::string_view text) {
@@ -100,7 +108,7 @@ bool overwrite_file(const std::string& path, std::string_view text) {
 }
 
 std::string temporary_name(const std::string& path) {
-  return fmt::format("{}{}{}", path, kTemporaryMark, ::getpid());
+  return fmt::format("{}{}{}", path, kTemporaryInfix, ::getpid());
 }
 
 int write_all(int descriptor, std::string_view text) {
@@ -121,4 +129,4 @@ bool can_write_in(const std::string& directory) {
   return !error;
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

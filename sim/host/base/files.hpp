@@ -1,4 +1,4 @@
-// Reading and writing whole files. Errors come with a sentence and an exit code.
+// Reading and writing whole files. Errors come with a message and an exit code.
 #pragma once
 
 #include <expected>
@@ -8,12 +8,17 @@
 
 #include "sim/host/base/exit_codes.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 struct FileProblem {
   Exit exit = Exit::usage;  // usage: the path is wrong; environment: reading or writing failed
-  std::string sentence;     // "PATH: what is wrong"
+  std::string message;      // "PATH: what is wrong"
 };
+/// "PATH: the text of the errno `error`"
+FileProblem io_problem(const std::string& path, int error, Exit exit = Exit::environment);
+/// "PATH:LINE: message"
+FileProblem line_problem(const std::string& path, std::uint64_t line, std::string_view message);
+
 /// Prints the problem and returns its exit code.
 Exit refuse(const FileProblem& problem);
 
@@ -24,6 +29,8 @@ std::expected<std::string, FileProblem> read_file(const std::string& path);
 /// device is not replaced: `text` is written to where it leads.
 std::optional<FileProblem> write_file(const std::string& path, std::string_view text);
 
+/// The same, but prints the error and returns false.
+bool save_file(const std::string& path, std::string_view text);
 /// Writes the file in place. Prints an error and returns false if that fails.
 bool overwrite_file(const std::string& path, std::string_view text);
 
@@ -31,7 +38,7 @@ bool overwrite_file(const std::string& path, std::string_view text);
 /// gets a different one.
 std::string temporary_name(const std::string& path);
 /// What the names of such files contain.
-inline constexpr std::string_view kTemporaryMark = ".tmp-";
+inline constexpr std::string_view kTemporaryInfix = ".tmp-";
 
 /// Writes all of `text`. Returns 0, or the errno of the failure.
 int write_all(int descriptor, std::string_view text);
@@ -39,4 +46,4 @@ int write_all(int descriptor, std::string_view text);
 /// Creates `directory` if needed. Prints an error and returns false if it is not writable.
 bool can_write_in(const std::string& directory);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

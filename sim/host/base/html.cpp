@@ -1,6 +1,6 @@
 #include "sim/host/base/html.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 std::string escape_html(std::string_view text) {
   std::string out;
@@ -17,4 +17,4 @@ std::string escape_html(std::string_view text) {
   return out;
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

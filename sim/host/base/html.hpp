@@ -1,12 +1,12 @@
-// Text in the pages that commands write.
+// Text in the HTML files that commands write.
 #pragma once
 
 #include <string>
 #include <string_view>
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 /// Escapes `text` for an element or a quoted attribute: "a &lt; b".
 std::string escape_html(std::string_view text);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

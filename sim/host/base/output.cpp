@@ -11,7 +11,7 @@
 
 #include "sim/host/base/files.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 namespace {
 
 constexpr std::size_t kBufferBytes = 64UL << 10;
@@ -91,9 +91,15 @@ void complain(std::string_view text) {
   static_cast<void>(write_all(STDERR_FILENO, complaint(text)));
 }
 
-Exit refuse(std::string_view sentence) {
-  complain(sentence);
+Exit refuse(std::string_view message) {
+  complain(message);
   return Exit::usage;
+}
+
+Exit print_result(std::string_view text, Exit verdict) {
+  Output out;
+  out.write(text);
+  return out.finish(verdict);
 }
 
 bool stdout_is_terminal() { return ::isatty(STDOUT_FILENO) == 1; }
@@ -106,4 +112,4 @@ bool colour_wanted() {
   return stdout_is_terminal();
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -8,9 +8,11 @@
 #include <string>
 #include <string_view>
 
+#include <fmt/format.h>
+
 #include "sim/host/base/exit_codes.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 class Output {
  public:
@@ -48,9 +50,33 @@ std::string complaint(std::string_view text);
 /// Prints that line on standard error.
 void complain(std::string_view text);
 /// Prints what is wrong with the command line or an input, and returns the exit code for that.
-Exit refuse(std::string_view sentence);
+Exit refuse(std::string_view message);
 
-/// Replaces the last line of a terminal by `text`, until a complaint or clear_status() removes it.
+/// Prints an error, and returns `code`.
+inline Exit report_error(Exit code, std::string_view message) {
+  complain(message);
+  return code;
+}
+
+/// A value, or the exit code for a problem that has been printed.
+template <class T>
+using OrExit = std::expected<T, Exit>;
+
+/// refuse() for a function that returns an OrExit.
+template <class... Args>
+std::unexpected<Exit> usage_error(fmt::format_string<Args...> format, Args&&... args) {
+  return std::unexpected(refuse(fmt::format(format, std::forward<Args>(args)...)));
+}
+
+/// Prints a command's whole result, and returns as Output::finish() does.
+Exit print_result(std::string_view text, Exit verdict = Exit::pass);
+/// The same, with a trailing newline.
+inline Exit print_line(const std::string& text, Exit verdict = Exit::pass) {
+  return print_result(text + "\n", verdict);
+}
+
+/// Replaces the last line of a terminal by `text`, until an error message or clear_status() removes
+/// it.
 void show_status(std::string_view text);
 void clear_status();
 
@@ -59,4 +85,4 @@ bool stderr_is_terminal();
 /// Standard output is a terminal, and NO_COLOR is not set (https://no-color.org).
 bool colour_wanted();
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -4,7 +4,7 @@
 #include "core/base/types.hpp"
 #include "sim/host/base/viewer_page.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 namespace {
 
 constexpr std::string_view kPlaceOfSecond = "<!--second-->";
@@ -14,7 +14,7 @@ std::string deflated(const std::string& bytes) {
   std::string out(size, '\0');
   const int done = ::compress2(reinterpret_cast<Bytef*>(out.data()), &size,
                                reinterpret_cast<const Bytef*>(bytes.data()), bytes.size(), 6);
-  SNOWFLK_ASSERT(done == Z_OK);  // There is room, and memory errors end the program anyway.
+  SNOWFLK_ASSERT(done == Z_OK);  // The buffer suffices, and memory errors abort the program anyway.
   out.resize(size);
   return out;
 }
@@ -56,4 +56,4 @@ std::string with_second_run(std::string page, std::string_view other) {
   return page.replace(place, kPlaceOfSecond.size(), other.substr(begin, end - begin));
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -7,12 +7,10 @@
 
 #include "core/base/hash.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 /// Removes the first line from `rest`, and returns it without its line break.
-inline  /// Takes the first line off `rest`. The line is returned without its end.
-    std::string_view
-    take_line(std::string_view& rest) {
+inline std::string_view take_line(std::string_view& rest) {
   const auto end = rest.find('\n');
   const std::string_view line = rest.substr(0, end);
   rest = end == std::string_view::npos ? std::string_view{} : rest.substr(end + 1);
@@ -41,4 +39,4 @@ inline std::optional<Digest> parse_digest(std::string_view text) {
   return Digest{.high = *high, .low = *low};
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

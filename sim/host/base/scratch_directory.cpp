@@ -5,11 +5,10 @@
 #include <filesystem>
 #include <system_error>
 
-#include <fmt/format.h>
-
+#include "sim/host/base/files.hpp"
 #include "sim/host/base/output.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 ScratchDirectory::~ScratchDirectory() {
   if (path_.empty()) return;
@@ -21,7 +20,7 @@ bool ScratchDirectory::make() {
   std::error_code error;
   path_ = (std::filesystem::temp_directory_path(error) / "snowflk-XXXXXX").string();
   if (!error && ::mkdtemp(path_.data()) != nullptr) return true;
-  complain(fmt::format("{}: {}", path_, std::generic_category().message(errno)));
+  complain(io_problem(path_, errno).message);
   path_.clear();
   return false;
 }
@@ -30,4 +29,4 @@ std::string ScratchDirectory::file(std::string_view name) const {
   return (std::filesystem::path{path_} / name).string();
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

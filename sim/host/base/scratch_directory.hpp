@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 /// The destructor removes the directory.
 class ScratchDirectory {
@@ -21,4 +21,4 @@ class ScratchDirectory {
   std::string path_;
 };
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -4,7 +4,7 @@
 
 #include "sim/host/base/output.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 namespace {
 
 constexpr std::chrono::milliseconds kBetween{100};
@@ -30,11 +30,11 @@ std::chrono::milliseconds StatusLine::elapsed() const {
   return std::chrono::duration_cast<std::chrono::milliseconds>(Clock::now() - begun_);
 }
 
-std::string time_text(std::chrono::seconds time) {
-  const auto seconds = time.count();
+std::string time_text(std::chrono::duration<long double> time) {
+  const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(time).count();
   if (seconds < 60) return fmt::format("{}s", seconds);
   if (seconds < 3600) return fmt::format("{}m {}s", seconds / 60, seconds % 60);
   return fmt::format("{}h {}m", seconds / 3600, seconds % 3600 / 60);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -5,7 +5,7 @@
 #include <functional>
 #include <string>
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 class StatusLine {
  public:
@@ -29,6 +29,6 @@ class StatusLine {
 };
 
 /// "45s", "12m 5s", "3h 20m".
-std::string time_text(std::chrono::seconds time);
+std::string time_text(std::chrono::duration<long double> time);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -1,10 +1,10 @@
 // SIGTERM and SIGINT as a request to stop, which long work checks now and then.
 #pragma once
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 /// While this object exists, the first signal is only noted. Another one that comes a second later
-/// or more ends the process at once; one that comes sooner is taken for the same request.
+/// or more terminates the process at once; one that comes sooner is taken for the same request.
 ///
 /// After a request the handler stays until the process ends, because the second of two signals may
 /// come when the work has already stopped.
@@ -19,12 +19,12 @@ class StopSignals {
   /// are given up once this is true.
   [[nodiscard]] static bool time_is_up();
   /// From now on the time is never up: the user has asked for work that may take longer. A second
-  /// request still ends the process.
+  /// request still terminates the process.
   static void lift_time_limit();
 };
 
 /// For commands that have nothing to finish: from now on, unless a StopSignals exists, a signal
-/// ends the process at once, with Exit::unfinished.
-void end_on_signals();
+/// terminates the process at once, with Exit::unfinished.
+void exit_on_signals();
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

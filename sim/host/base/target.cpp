@@ -1,58 +1,70 @@
 #include "sim/host/base/target.hpp"
 
+#include <cctype>
+#include <filesystem>
+#include <fstream>
+#include <random>
+#include <sstream>
+
 #include <fmt/format.h>
 
-#include "sim/base/properties.hpp"
-#include "sim/base/system.hpp"
-#include "sim/base/violation.hpp"
-#include "sim/check/raft/paper_rules.hpp"
-#include "sim/swarm/swarm.hpp"
+#include "core/base/hash.hpp"
+#include "sim/host/base/build_id.hpp"
 #include "snowflk/protocol.hpp"
-#include "snowflk/store_node.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
+namespace {
 
-std::string_view Target::name() const {
-  return provides(Needs::our_raft) ? service->name() : std::string_view{protocol->name};
-}
-
-bool Target::provides(Needs needs) const {
-  if (protocol != nullptr) return needs == Needs::any_raft;
-  return needs != Needs::store || user_type() == nullptr;
-}
-
-bool Target::exposes_raft_state() const {
-  return sim::system_of(protocol).has_properties(sim::PropertyFamily::raft);
-}
-
-const std::vector<std::string>* Target::declared_states() const {
-  return exposes_raft_state() ? nullptr : &protocol->store->states;
-}
-
-sim::Mode Target::swarm_mode(sim::Mode requested) const {
-  return sim::system_of(protocol).fixed_mode().value_or(requested);
-}
-
-std::string Target::scope_error(const sim::Scope& scope, bool has_protocol_nodes) const {
-  if (!exposes_raft_state() && scope.stage == sim::Stage::elections) {
-    return "--stage: the first stage of a store is replication";
+u32 hash_of_file(const std::string& path) {
+  std::ifstream file{path, std::ios::binary};
+  if (!file) return std::random_device{}();  // Then no earlier result is taken for this program's.
+  std::string piece(64 << 10, '\0');
+  u64 hash = 0;
+  while (file.read(piece.data(), std::ssize(piece)).gcount() > 0) {
+    hash = hash64(as_bytes(piece).first(static_cast<std::size_t>(file.gcount())), hash);
   }
-  if (!provides(Needs::our_raft)) return {};
-  if (scope.stage != sim::Stage::everything) return "--stage needs a Raft of yours: give --node";
-  if (!scope.waived.empty()) return "--waive needs a Raft of yours: give --node";
-  if (has_protocol_nodes || !limits_size(scope)) return {};
-  return "--nodes needs a Raft of yours or protocol nodes; for whole nodes, write a scenario with "
-         "\"swarm\": true and \"nodes\"";
+  return static_cast<u32>(hash);
 }
 
-std::string Target::notes_on(const sim::Violation& violation) const {
-  const std::string_view rule = sim::paper_rule_of(violation.property);
-  if (provides(Needs::our_raft) || !exposes_raft_state() || rule.empty()) return violation.details;
-  return fmt::format("{}the rule in the paper: {}\n", violation.details, rule);
+/// It covers the command, and the files that its words name.
+std::string command_suffix(const Target& target) {
+  const std::string& command = target.user_code->command;
+  u64 hash = hash64(as_bytes(command), 0);
+  std::istringstream words{command};
+  std::error_code error;
+  for (std::string word; words >> word;) {
+    if (std::filesystem::is_regular_file(word, error)) hash = mix64(hash + hash_of_file(word));
+  }
+  return fmt::format(".node.{:08x}", static_cast<u32>(hash));
 }
 
-bool limits_size(const sim::Scope& scope) {
-  return !scope.has_size(1) || !scope.has_size(sim::kNodesMax);
+std::string executable_suffix(const Target& target) {
+  static const u32 kHash = hash_of_file("/proc/self/exe");
+  std::string name{target.name()};
+  std::erase_if(name, [](unsigned char c) { return std::isalnum(c) == 0; });
+  return fmt::format(".{:.40}.{:08x}", name, kHash);
 }
 
-}  // namespace snowflk::tools
+std::string no_suffix(const Target& /*target*/) { return {}; }
+std::string_view service_name(const Target& target) { return target.service->name(); }
+std::string_view user_code_name(const Target& target) { return target.user_code->name; }
+
+constexpr const char* kClusterHelp =
+    "A cluster that replicates {}, and the simulator that tests it";
+constexpr const char* kTesterHelp = "A simulator that tests {}";
+constexpr const char* kOneMode = "This program has only the mode protocol";
+
+}  // namespace
+
+const TargetKind kOwnStore{Needs::store, service_name, no_suffix, kClusterHelp, {}, "world"};
+const TargetKind kUserType{Needs::our_raft, service_name, executable_suffix, kClusterHelp};
+const TargetKind kUserClass{Needs::any_raft, user_code_name, executable_suffix, kTesterHelp,
+                            kOneMode};
+const TargetKind kUserProgram{Needs::any_raft, user_code_name, command_suffix, kTesterHelp,
+                              kOneMode};
+
+std::string program_id(const Target& target) {
+  return std::string{build_id()} + target.kind->id_suffix(target);
+}
+
+}  // namespace snowflk::host

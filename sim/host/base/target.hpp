@@ -1,5 +1,4 @@
-// What a command or a library call tests. Everything in sim/host and tools/cli that depends on the
-// kind of node asks this class.
+// What a command or a library call tests.
 #pragma once
 
 #include <functional>
@@ -7,49 +6,55 @@
 #include <vector>
 
 #include "core/kv/service.hpp"
+#include "sim/base/system.hpp"
 #include "sim/host/base/exit_codes.hpp"
 
-namespace snowflk {
-struct AnyProtocol;
-}
-
-namespace snowflk::sim {
-enum class Mode : u8;
-struct Scope;
-struct Violation;
-}  // namespace snowflk::sim
-
-namespace snowflk::tools {
+namespace snowflk::host {
 
 /// How much of snowflk's own implementation a feature needs. Each level includes those before it.
 enum class Needs : u8 { any_raft, our_raft, store };
 
+struct Target;
+
+/// What depends on where the tested code comes from. All else is up to its sim::System.
+struct TargetKind {
+  Needs level;
+  std::string_view (*name)(const Target&);
+  std::string (*id_suffix)(const Target&);  // see program_id()
+  std::string_view description;             // of the program, with {} for the name
+  std::string_view mode_help{};             // replaces the help of --mode
+  std::string_view scenario_name{};         // in the testing API; empty: the target's name
+};
+extern const TargetKind kOwnStore, kUserType, kUserClass, kUserProgram;
+
 /// The default is snowflk's own key-value store. The pointers are borrowed.
 struct Target {
+  const TargetKind* kind = &kOwnStore;
   const kv::Service* service = &kv::key_value_type();  // the replicated state machine
-  const AnyProtocol* protocol = nullptr;      // a user's Raft or store, in place of our nodes
+  const AnyProtocol* user_code = nullptr;     // a user's Raft or store, in place of our nodes
   std::vector<std::string> node_arguments{};  // --node and its options; empty: no external program
 
   /// Null for the key-value store.
   [[nodiscard]] const AnyType* user_type() const { return service->type(); }
-  [[nodiscard]] std::string_view name() const;
-  [[nodiscard]] bool provides(Needs needs) const;
-  /// Whether the simulator can see the nodes' roles, terms and logs.
-  [[nodiscard]] bool exposes_raft_state() const;
-  /// The states that the nodes promise to report. Null if such nodes report none.
-  [[nodiscard]] const std::vector<std::string>* declared_states() const;
+  [[nodiscard]] std::string_view name() const { return kind->name(*this); }
+  [[nodiscard]] bool provides(Needs needs) const { return needs <= kind->level; }
+  /// The system of its default mode.
+  [[nodiscard]] const sim::System& system() const { return sim::system_of(user_code); }
+  /// An error message, or empty.
+  [[nodiscard]] std::string unsupported(sim::Inspection inspection) const {
+    return system().unsupported_inspection(inspection, user_code);
+  }
   /// The mode in which random worlds run if `requested` is asked for.
-  [[nodiscard]] sim::Mode swarm_mode(sim::Mode requested) const;
-  /// Why --nodes, --stage or --waive do not apply. Empty if they do.
-  [[nodiscard]] std::string scope_error(const sim::Scope& scope, bool has_protocol_nodes) const;
-  /// The lines that follow a violation's message: its details, and the rule in the Raft paper.
-  [[nodiscard]] std::string notes_on(const sim::Violation& violation) const;
+  [[nodiscard]] sim::Mode swarm_mode(sim::Mode requested) const {
+    return system().fixed_mode().value_or(requested);
+  }
 };
 
 /// The body of a command.
 using Action = std::function<Exit(const Target&)>;
 
-/// Whether `scope` excludes some cluster sizes.
-bool limits_size(const sim::Scope& scope);
+/// build_id(), followed by the name and a hash of the user's code, if there is any:
+/// "0.2.0+1a2b3c4d5e6f.MyRaft.9f3c01d2". So results from before an edit do not count after it.
+std::string program_id(const Target& target);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -14,20 +14,21 @@
 
 #include "core/typed/typed_service.hpp"
 #include "sim/base/user/user_hook.hpp"
+#include "sim/base/workers.hpp"
 #include "sim/host/base/current_run.hpp"
 #include "sim/host/base/fatal_call.hpp"
 #include "sim/host/base/files.hpp"
 #include "sim/host/base/output.hpp"
-#include "sim/workers/runner.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 namespace {
 
 constexpr int kTicksMax = 10;  // of the timer, within one call
 
 /// What the signal handlers read.
 struct WatchedCode {
-  Target target;
+  const Target* target = nullptr;  // null: there is no UserCode
+  void (*report_callback_crash)(const std::string&) = nullptr;
   typed::Running running;
   std::chrono::milliseconds time_max{10'000};
   bool for_library = false;
@@ -38,24 +39,26 @@ WatchedCode& watched() {
   return state;
 }
 
-std::string_view user_name() { return watched().target.name(); }
+std::string_view user_name() {
+  return (watched().target != nullptr ? *watched().target : Target{}).name();
+}
 
 /// "add 5"
 std::string phrase(const typed::Call& call) {
-  return typed::phrase(*watched().target.user_type(), call);
+  return typed::phrase(*watched().target->user_type(), call);
 }
 
-void report_user_code(const std::string& sentence) {
-  if (watched().for_library) return static_cast<void>(write_all(STDERR_FILENO, sentence + "\n"));
-  complain(sentence);
-  const std::string& command = CurrentRun::command();
+void report_user_code(const std::string& message) {
+  if (watched().for_library) return static_cast<void>(write_all(STDERR_FILENO, message + "\n"));
+  complain(message);
+  const std::string& command = CurrentRun::value();
   if (!command.empty()) complain(fmt::format("to repeat it: {}", command));
 }
 
-/// A search has no command that repeats its run, so the sentence becomes the result of that run.
-void report_or_end_search(const std::string& sentence) {
-  if (!watched().for_library && CurrentRun::command().empty()) sim::end_run_of_worker(sentence);
-  report_user_code(sentence);
+/// A search has no command that repeats its run, so the message becomes the result of that run.
+void report_or_end_search(const std::string& message) {
+  if (!watched().for_library && CurrentRun::value().empty()) sim::end_run_of_worker(message);
+  report_user_code(message);
 }
 
 /// The function of the user's that runs, if it is no command: "check(), after entry 5". Else empty.
@@ -69,28 +72,27 @@ std::string running_place() {
 
 /// Says at which command the program ends. Then the signal takes its default action.
 void on_crash(int signal) {
-  FatalCall::leave(signal);
+  FatalCall::abandon(signal);
   if (const typed::Call* const call = watched().running.call) {
     report_user_code(
         fmt::format("{} ended the program at the command: {}", user_name(), phrase(*call)));
     const u64 index = watched().running.index;
-    if (index != 0 && !watched().for_library && CurrentRun::command().empty()) {
+    if (index != 0 && !watched().for_library && CurrentRun::value().empty()) {
       complain(
           fmt::format("it is entry {} of the log, so each start applies it again. Make apply() "
                       "throw for it, and start that program on all nodes",
                       index));
     }
   } else if (const std::string place = running_place(); !place.empty()) {
-    // A type's place has numbers, which would make equal failures differ.
-    (watched().target.provides(Needs::our_raft) ? report_user_code : report_or_end_search)(
-        fmt::format("{} ended the program in {}", user_name(), place));
+    watched().report_callback_crash(fmt::format("{} ended the program in {}", user_name(), place));
   }
   std::signal(signal, SIG_DFL);
   std::raise(signal);
 }
 
 /// The handler has a stack of its own, because an endless recursion leaves none.
-void report_crashes() {
+void report_crashes(void (*report_callback_crash)(const std::string&)) {
+  watched().report_callback_crash = report_callback_crash;
   static char memory[256 << 10];
   stack_t stack{};
   ::sigaltstack(nullptr, &stack);
@@ -117,7 +119,7 @@ void on_tick(int) {
   const bool same = std::exchange(number, begun) == begun && runs;
   ticks = same ? ticks + 1 : 0;
   if (ticks != kTicksMax) return;
-  FatalCall::leave(SIGVTALRM);
+  FatalCall::abandon(SIGVTALRM);
   const auto ms = watched().time_max.count();
   const std::string time =
       ms % 1000 == 0 && ms > 1000 ? fmt::format("{} seconds", ms / 1000) : fmt::format("{} ms", ms);
@@ -127,21 +129,29 @@ void on_tick(int) {
                            : fmt::format("{} has spent {} of processor time in {}", user_name(),
                                          time, running_place()));
   if (watched().for_library) ::_exit(kEndlessStatus);
-  if (!CurrentRun::command().empty()) ::_exit(static_cast<int>(Exit::assertion));
+  if (!CurrentRun::value().empty()) ::_exit(static_cast<int>(Exit::assertion));
 }
 
 }  // namespace
 
-UserCode::UserCode(const AnyType* type, const AnyProtocol* protocol,
-                   std::vector<std::string> node_arguments)
-    : service_(type != nullptr ? typed::make_service(*type, &watched().running) : nullptr),
-      target_{service_ ? service_.get() : &kv::key_value_type(), protocol,
-              std::move(node_arguments)},
-      previous_(std::exchange(watched().target, target_)) {
-  if (!target_.provides(Needs::store) && target_.node_arguments.empty()) report_crashes();
+UserCode::UserCode(const AnyType& type)
+    : service_(typed::make_service(type, &watched().running)),
+      target_{.kind = &kUserType, .service = service_.get()} {
+  // The message has entry numbers. As the result of a run, it would make equal failures differ.
+  report_crashes(report_user_code);
 }
 
-UserCode::~UserCode() { watched().target = std::move(previous_); }
+UserCode::UserCode(const AnyProtocol& code) : target_{.kind = &kUserClass, .user_code = &code} {
+  report_crashes(report_or_end_search);
+}
+
+UserCode::UserCode(const AnyProtocol& code, std::vector<std::string> node_arguments)
+    : target_{
+          .kind = &kUserProgram, .user_code = &code, .node_arguments = std::move(node_arguments)} {}
+
+const Target* UserCode::watch(const Target* target) {
+  return std::exchange(watched().target, target);
+}
 
 std::string running_callback() {
   const typed::Call* const call = watched().running.call;
@@ -149,7 +159,7 @@ std::string running_callback() {
 }
 
 void time_user_code() {
-  if (watched().target.provides(Needs::store) && !watched().for_library) return;
+  if (watched().target == nullptr && !watched().for_library) return;
   std::signal(SIGVTALRM, on_tick);
   const auto tick = std::chrono::microseconds{watched().time_max}.count() / kTicksMax;
   const timeval time{.tv_sec = tick / 1'000'000, .tv_usec = tick % 1'000'000};
@@ -164,4 +174,4 @@ void watch_user_code_for_library(std::chrono::milliseconds time_max) {
   ::pthread_atfork(nullptr, nullptr, time_user_code);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -1,20 +1,21 @@
-// The page of tools/viewer, which the program contains.
+// The HTML report template of tools/viewer, which the program contains.
 #pragma once
 
 #include <string>
 #include <string_view>
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 inline constexpr std::string_view kPlaceOfRun = "<!--run-->";
 
-/// The page without a run.
+/// The template without a run.
 std::string_view viewer_page();
 
-/// The page with `run`, the result of PageData::pack(). The playground takes a scenario instead.
+/// The HTML report with `run`, the result of PageData::pack(). The playground takes a scenario
+/// instead.
 std::string page_with(const std::string& run, std::string_view page = viewer_page());
 
 /// `page` with a second run, which is taken from the page `other`.
 std::string with_second_run(std::string page, std::string_view other);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

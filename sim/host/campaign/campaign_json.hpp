@@ -2,6 +2,7 @@
 // both consist of such records.
 #pragma once
 
+#include <algorithm>
 #include <concepts>
 #include <limits>
 #include <string>
@@ -15,7 +16,7 @@
 #include "sim/host/campaign/campaign_lines.hpp"
 #include "sim/trace_file/trace_file.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 /// Reads the members of an unvalidated JSON value. ok() returns false if the value is not an
 /// object, or if a requested member was missing, of the wrong type or out of range.
@@ -23,22 +24,14 @@ class JsonMembers {
  public:
   explicit JsonMembers(const nlohmann::json& object) : object_(&object), ok_(object.is_object()) {}
 
-  template <class T>
-  JsonMembers& read(const char* name, std::vector<T>& list) {
-    const nlohmann::json* member = find(name);
-    if (member == nullptr || !member->is_array()) return fail();
-    list.reserve(member->size());
-    for (const nlohmann::json& each : *member) {
-      T element{};
-      if (!take(each, element)) return fail();
-      list.push_back(std::move(element));
-    }
+  JsonMembers& read(std::string_view name, auto& to) {
+    const auto member = object_->find(name);
+    ok_ = ok_ && member != object_->end() && take(*member, to);
     return *this;
   }
-  template <class T>
-  JsonMembers& read(const char* name, T& to) {
-    const nlohmann::json* member = find(name);
-    return member != nullptr && take(*member, to) ? *this : fail();
+  JsonMembers& read_fields(Described auto& to) {
+    for_each_field(to, [&](std::string_view name, auto& field) { this->read(name, field); });
+    return *this;
   }
   [[nodiscard]] bool ok() const { return ok_; }
 
@@ -56,14 +49,10 @@ class JsonMembers {
     text = sim::trace_file::bytes_of(from.get_ref<const std::string&>());
     return true;
   }
-  const nlohmann::json* find(const char* name) {
-    if (!ok_) return nullptr;
-    const auto at = object_->find(name);
-    return at == object_->end() ? nullptr : &*at;
-  }
-  JsonMembers& fail() {
-    ok_ = false;
-    return *this;
+  template <class T>
+  static bool take(const nlohmann::json& from, std::vector<T>& list) {
+    const auto append = [&](const nlohmann::json& each) { return take(each, list.emplace_back()); };
+    return from.is_array() && std::ranges::all_of(from, append);
   }
 
   const nlohmann::json* object_;
@@ -82,4 +71,4 @@ std::optional<WeakPasses> weak_of(const nlohmann::json& object);
 /// Returns null if `text` is no JSON.
 nlohmann::json parse_json_line(std::string_view text);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -1,9 +1,9 @@
 #include "sim/host/campaign/campaign_lines.hpp"
 
 #include <algorithm>
-#include <charconv>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "core/trace/json.hpp"
 #include "sim/host/base/parse.hpp"
@@ -11,10 +11,10 @@
 #include "sim/host/run/load_scenario.hpp"
 #include "sim/trace_file/trace_file.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 namespace {
 
-/// Format 1 has no excused and undecided seeds, and no ledger.
+/// Format 1 has no excused and undecided seeds, and no fault coverage.
 bool is_old(u32 format) { return format < 2; }
 
 template <class T>
@@ -31,14 +31,7 @@ std::string campaign_schema(u32 format) { return fmt::format("snowflk.campaign/{
 std::string totals_json(const ShardTotals& so_far, u32 format) {
   std::string text;
   trace::JsonWriter out{text};
-  out.begin_object()
-      .member("ran", so_far.ran)
-      .member("passed", so_far.passed)
-      .member("failed", so_far.failed)
-      .member("twice", so_far.twice)
-      .member("events", so_far.events)
-      .member("wall_ns", so_far.wall_ns)
-      .member("digests", sim::trace_file::print(so_far.digests));
+  out.begin_object().members(so_far).member("digests", sim::trace_file::print(so_far.digests));
   if (!is_old(format)) {
     out.member("excused", so_far.excused).member("undecided", so_far.undecided);
   }
@@ -51,31 +44,25 @@ std::optional<ShardTotals> totals_of(const nlohmann::json& object, const ShardId
   ShardTotals so_far;
   std::string digests;
   JsonMembers members{object};
-  members.read("ran", so_far.ran)
-      .read("passed", so_far.passed)
-      .read("failed", so_far.failed)
-      .read("twice", so_far.twice)
-      .read("events", so_far.events)
-      .read("wall_ns", so_far.wall_ns)
-      .read("digests", digests);
+  members.read_fields(so_far).read("digests", digests);
   if (!is_old(identity.format)) {
     members.read("excused", so_far.excused).read("undecided", so_far.undecided);
   }
-  const bool has_ledger = identity.ledger != 0 && so_far.ran != 0;
-  if (has_ledger) members.read("ledger", so_far.ledger);
+  const bool has_fault_coverage = identity.ledger != 0 && so_far.ran != 0;
+  if (has_fault_coverage) members.read("ledger", so_far.ledger);
   const auto chain = parse_digest(digests);
   if (!members.ok() || !chain) return std::nullopt;
   so_far.digests = *chain;
   if (so_far.passed > so_far.ran || so_far.failed != so_far.ran - so_far.passed) return {};
   if (so_far.twice > so_far.ran) return {};
   if (so_far.excused > so_far.passed || so_far.undecided > so_far.passed) return {};
-  if (so_far.ledger.size() != (has_ledger ? identity.ledger : 0)) return {};
+  if (so_far.ledger.size() != (has_fault_coverage ? identity.ledger : 0)) return {};
   return so_far;
 }
 
 void add_row(std::vector<u64>& ledger, const std::vector<u64>& row) {
   if (ledger.size() < row.size()) ledger.resize(row.size());
-  for (std::size_t way = 0; way < row.size(); ++way) ledger[way] += row[way];
+  for (std::size_t counter = 0; counter < row.size(); ++counter) ledger[counter] += row[counter];
 }
 
 u64 zeros_of(const std::vector<u64>& ledger) {
@@ -93,13 +80,8 @@ void WeakPasses::cut(std::size_t count) {
 }
 
 std::string weak_json(const WeakPasses& weak) {
-  std::string text;
-  trace::JsonWriter out{text};
-  out.begin_object();
-  write_list(out, "excused", weak.excused);
-  write_list(out, "undecided", weak.undecided);
-  out.end_object();
-  return text;
+  return fmt::format(R"({{"excused":[{}],"undecided":[{}]}})", fmt::join(weak.excused, ","),
+                     fmt::join(weak.undecided, ","));
 }
 
 std::optional<WeakPasses> weak_of(const nlohmann::json& object) {
@@ -112,19 +94,7 @@ std::optional<WeakPasses> weak_of(const nlohmann::json& object) {
 
 std::optional<CampaignFailure> failure_of(const nlohmann::json& object) {
   CampaignFailure failure;
-  const bool ok = JsonMembers{object}
-                      .read("seed", failure.seed)
-                      .read("signature", failure.signature)
-                      .read("verdict", failure.verdict)
-                      .read("property", failure.property)
-                      .read("sentence", failure.sentence)
-                      .read("events", failure.events)
-                      .read("virtual_ns", failure.virtual_ns)
-                      .read("digest", failure.digest)
-                      .read("repro", failure.repro)
-                      .read("file", failure.file)
-                      .ok();
-  if (!ok) return std::nullopt;
+  if (!JsonMembers{object}.read_fields(failure).ok()) return std::nullopt;
   return failure;
 }
 
@@ -158,21 +128,14 @@ std::string begin_line(const ShardIdentity& identity, u64 begun_s) {
   return line;
 }
 
+std::string campaign_key(ShardIdentity identity) {
+  identity.shard.index = 0;
+  return begin_line(identity, 0);
+}
+
 std::string failure_json(const CampaignFailure& failure) {
   std::string text;
-  trace::JsonWriter out{text};
-  out.begin_object()
-      .member("seed", failure.seed)
-      .member("signature", failure.signature)
-      .member("verdict", failure.verdict)
-      .member("property", failure.property)
-      .member("sentence", failure.sentence)
-      .member("events", failure.events)
-      .member("virtual_ns", failure.virtual_ns)
-      .member("digest", failure.digest)
-      .member("repro", failure.repro)
-      .member("file", failure.file)
-      .end_object();
+  trace::JsonWriter{text}.begin_object().members(failure).end_object();
   return text;
 }
 
@@ -187,11 +150,11 @@ std::string progress_line(const ProgressLine& progress) {
   return line;
 }
 
-std::string ways_line(const std::vector<std::string>& ways) {
+std::string counters_line(const std::vector<std::string>& counters) {
   std::string line;
   trace::JsonWriter out{line};
   out.begin_object();
-  write_list(out, "ways", ways);
+  write_list(out, "ways", counters);
   out.end_object();
   return line;
 }
@@ -231,11 +194,11 @@ std::optional<BeginLine> begin_of(const nlohmann::json& object) {
   return begin;
 }
 
-std::optional<std::vector<std::string>> parse_ways(std::string_view line) {
+std::optional<std::vector<std::string>> parse_counters(std::string_view line) {
   const nlohmann::json object = parse_json_line(line);
-  std::vector<std::string> ways;
-  if (!JsonMembers{object}.read("ways", ways).ok()) return std::nullopt;
-  return ways;
+  std::vector<std::string> counters;
+  if (!JsonMembers{object}.read("ways", counters).ok()) return std::nullopt;
+  return counters;
 }
 
 std::optional<ProgressLine> parse_progress(std::string_view line, const ShardIdentity& identity) {
@@ -256,4 +219,4 @@ std::optional<ProgressLine> parse_progress(std::string_view line, const ShardIde
   return parsed;
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

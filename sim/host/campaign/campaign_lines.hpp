@@ -7,13 +7,14 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/describe.hpp"
 #include "core/base/hash.hpp"
 #include "sim/host/search/shard.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 /// The version of the lines: "snowflk.campaign/2". Format 1 has no excused and undecided seeds and
-/// no ledger. Its files can be read and merged, but not resumed.
+/// no fault coverage. Its files can be read and merged, but not resumed.
 inline constexpr u32 kCampaignFormat = 2;
 std::string campaign_schema(u32 format);
 
@@ -29,7 +30,7 @@ struct ShardIdentity {
   sim::SeedRange seeds;  // of all shards together
   Shard shard;
   u32 twice_ppm = 0;
-  u32 ledger = 0;  // how many ways the ledger counts; 0: there is none
+  u32 ledger = 0;  // the number of fault coverage counters; 0: no --ledger
   u32 format = kCampaignFormat;
   friend bool operator==(const ShardIdentity&, const ShardIdentity&) = default;
 };
@@ -48,13 +49,16 @@ struct ShardTotals {
   // Among those that passed:
   u64 excused = 0;
   u64 undecided = 0;
-  std::vector<u64> ledger = {};  // how often each way came; empty: no ledger, or no runs yet
+  std::vector<u64> ledger = {};  // their counts; empty: no --ledger, or no runs yet
+  static constexpr std::string_view kName = "so_far";
+  /// The counts that every format has.
+  SNOWFLK_FIELDS(ShardTotals, ran, passed, failed, twice, events, wall_ns);
   friend bool operator==(const ShardTotals&, const ShardTotals&) = default;
 };
 
 /// Adds the counts of another seed or shard.
 void add_row(std::vector<u64>& ledger, const std::vector<u64>& row);
-/// How many ways have a count of zero.
+/// How many counters are zero.
 u64 zeros_of(const std::vector<u64>& ledger);
 
 /// A seed that failed.
@@ -69,6 +73,9 @@ struct CampaignFailure {
   std::string digest;
   std::string repro;  // the command that repeats it
   std::string file;   // its trace, in the shard's directory; empty: none was kept
+  static constexpr std::string_view kName = "failure";
+  SNOWFLK_FIELDS(CampaignFailure, seed, signature, verdict, property, sentence, events, virtual_ns,
+                 digest, repro, file);
   friend bool operator==(const CampaignFailure&, const CampaignFailure&) = default;
 };
 
@@ -95,13 +102,15 @@ struct ProgressLine {
 
 // Each returns one line, without its end. Progress is written in the newest format.
 std::string begin_line(const ShardIdentity& identity, u64 begun_s);
-std::string ways_line(const std::vector<std::string>& ways);
+/// Equal for all shards of a campaign: the first line of its shard 0, without the time.
+std::string campaign_key(ShardIdentity identity);
+std::string counters_line(const std::vector<std::string>& counters);
 std::string progress_line(const ProgressLine& progress);
 
 // These return nothing if `line` is no such line.
 std::optional<BeginLine> parse_begin(std::string_view line);
-std::optional<std::vector<std::string>> parse_ways(std::string_view line);
+std::optional<std::vector<std::string>> parse_counters(std::string_view line);
 /// The file of the line began with `identity`.
 std::optional<ProgressLine> parse_progress(std::string_view line, const ShardIdentity& identity);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -5,17 +5,10 @@
 #include <tuple>
 #include <utility>
 
-namespace snowflk::tools {
+namespace snowflk::host {
 namespace {
 
 constexpr std::size_t kShardsShown = 16;
-
-/// The key of a campaign: the first line of its shard 0, without the time.
-std::string campaign_key(const ShardIdentity& identity) {
-  ShardIdentity whole = identity;
-  whole.shard.index = 0;
-  return begin_line(whole, 0);
-}
 
 /// Failures after fewer events come first, because they are easier to read. The other fields make
 /// the order total.
@@ -50,28 +43,27 @@ Kind kind_of(const ShardIdentity& identity, const std::string& signature) {
 }
 
 void Merged::add(const ShardSummary& shard) {
-  const auto [at, is_new] = shards_.try_emplace(begin_line(shard.begin.identity, 0), shard);
-  if (is_new) return;
-  ShardSummary& known = at->second;
+  ShardSummary& known =
+      shards_.try_emplace(begin_line(shard.begin.identity, 0), shard).first->second;
   const auto rank = [](const ShardSummary& each) {
     return std::pair{each.so_far.ran, each.begin.begun_s};
   };
   if (rank(known) < rank(shard)) known = shard;
 }
 
-bool Merged::add_ways(const BeginLine& of, const std::vector<std::string>& ways) {
+bool Merged::add_counters(const BeginLine& of, const std::vector<std::string>& counters) {
   const auto [at, is_new] =
-      ways_.try_emplace(campaign_key(of.identity), Ways{.of = of, .names = ways});
-  Ways& known = at->second;
+      counters_.try_emplace(campaign_key(of.identity), Counters{.of = of, .names = counters});
+  Counters& known = at->second;
   const auto rank = [](const BeginLine& begin) {
     return std::pair{begin_line(begin.identity, 0), begin.begun_s};
   };
   if (rank(of) < rank(known.of)) known.of = of;  // the same in any order of merging
-  return known.names == ways;
+  return known.names == counters;
 }
 
-bool Merged::knows_ways(const ShardIdentity& identity) const {
-  return ways_.contains(campaign_key(identity));
+bool Merged::knows_counters(const ShardIdentity& identity) const {
+  return counters_.contains(campaign_key(identity));
 }
 
 void Merged::add(const KeptFailure& failure) {
@@ -105,7 +97,8 @@ u64 Merged::drop_old_builds() {
     std::erase_if(shards_,
                   [&](const auto& each) { return each.second.begin.identity.build == build; });
     std::erase_if(kept_, [&](const auto& each) { return each.first.build == build; });
-    std::erase_if(ways_, [&](const auto& each) { return each.second.of.identity.build == build; });
+    std::erase_if(counters_,
+                  [&](const auto& each) { return each.second.of.identity.build == build; });
   }
   return dropped;
 }
@@ -127,12 +120,8 @@ KindCount Merged::count(const Kind& kind) const {
 namespace {
 
 void add_to(ShardTotals& totals, const ShardTotals& more) {
-  totals.ran += more.ran;
-  totals.passed += more.passed;
-  totals.failed += more.failed;
-  totals.twice += more.twice;
-  totals.events += more.events;
-  totals.wall_ns += more.wall_ns;
+  with_fields<ShardTotals>(
+      [&](const auto&... field) { ((totals.*field.member += more.*field.member), ...); });
   totals.excused += more.excused;
   totals.undecided += more.undecided;
   add_row(totals.ledger, more.ledger);
@@ -152,44 +141,41 @@ void add_to(CampaignSum& sum, const ShardSummary& shard) {
   sum.weak.append(shard.weak);
 }
 
-/// The ways whose count is zero.
-std::vector<std::string> never_of(const std::vector<std::string>& ways,
-                                  const std::vector<u64>& counts) {
-  std::vector<std::string> never;
-  for (std::size_t way = 0; way < counts.size(); ++way) {
-    if (counts[way] == 0) never.push_back(ways[way]);
-  }
-  return never;
-}
-
 }  // namespace
+
+CampaignSum total_of(const std::vector<CampaignSum>& campaigns) {
+  CampaignSum all;
+  for (const CampaignSum& campaign : campaigns) {
+    add_to(all.totals, campaign.totals);
+    all.shards += campaign.identity.shard.count;
+    all.shards_done += campaign.shards_done;
+    all.not_run += campaign.not_run;
+  }
+  return all;
+}
 
 std::vector<CampaignSum> Merged::campaigns() const {
   std::map<std::string, CampaignSum> sums;
-  std::map<std::string, std::set<u64>> present;
-  for (const auto& [key, shard] : shards_) {
-    const std::string campaign = campaign_key(shard.begin.identity);
-    add_to(sums[campaign], shard);
-    present[campaign].insert(shard.begin.identity.shard.index);
-  }
+  for (const auto& [key, shard] : shards_) add_to(sums[campaign_key(shard.begin.identity)], shard);
   std::vector<CampaignSum> list;
   for (auto& [campaign, sum] : sums) {
     const u64 seeds = size_of(sum.identity.seeds);
     sum.not_run = seeds - std::min(seeds, sum.totals.ran);
-    const std::set<u64>& has = present[campaign];
-    for (u64 index = 0; index < sum.identity.shard.count; ++index) {
+    for (ShardIdentity one = sum.identity; one.shard.index < one.shard.count; ++one.shard.index) {
       if (sum.missing.size() == kShardsShown) break;
-      if (!has.contains(index)) sum.missing.push_back(index);
+      if (!shards_.contains(begin_line(one, 0))) sum.missing.push_back(one.shard.index);
     }
     std::ranges::sort(sum.weak.excused);  // shards come in the order of their names
     std::ranges::sort(sum.weak.undecided);
     sum.weak.cut(kWeakPerShard);
-    if (!sum.totals.ledger.empty()) {
-      sum.never = never_of(ways_.at(campaign).names, sum.totals.ledger);
+    for (std::size_t counter = 0; counter < sum.totals.ledger.size(); ++counter) {
+      if (sum.totals.ledger[counter] == 0) {
+        sum.never.push_back(counters_.at(campaign).names[counter]);
+      }
     }
     list.push_back(std::move(sum));
   }
   return list;
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -12,7 +12,7 @@
 #include "sim/host/base/files.hpp"
 #include "sim/host/campaign/campaign_lines.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 /// How many seeds are kept of each kind of failure.
 inline constexpr std::size_t kSeedsPerKind = 4;
@@ -26,6 +26,9 @@ struct KindCount {
   u64 count = 0;
   u64 first = 0;  // seed
   u64 last = 0;
+
+  static constexpr std::string_view kName = "kind";
+  SNOWFLK_FIELDS(KindCount, count, first, last);
 };
 
 struct ShardSummary {
@@ -68,16 +71,19 @@ struct CampaignSum {
   u64 not_run = 0;                  // seeds, including those of missing shards
   ShardTotals totals;               // without a meaning for `digests`
   WeakPasses weak;                  // the first few
-  std::vector<std::string> never;   // the ways of its ledger that never came
+  std::vector<std::string> never;   // its fault coverage counters that are zero
 };
+
+/// The totals, the shard counts and `not_run` of all `campaigns` together.
+CampaignSum total_of(const std::vector<CampaignSum>& campaigns);
 
 class Merged {
  public:
   void add(const ShardSummary& shard);
   void add(const KeptFailure& failure);
-  /// Adds what the ledger of this shard's campaign counts. Returns false if another shard of the
+  /// Adds the counter names of this shard's campaign. Returns false if another shard of the
   /// campaign says that it counts something else.
-  [[nodiscard]] bool add_ways(const BeginLine& of, const std::vector<std::string>& ways);
+  [[nodiscard]] bool add_counters(const BeginLine& of, const std::vector<std::string>& counters);
   /// Keeps kBuildsMax builds: drops those without failures first, then the oldest. Returns how many
   /// builds were dropped.
   u64 drop_old_builds();
@@ -85,20 +91,20 @@ class Merged {
   [[nodiscard]] const std::map<std::string, ShardSummary>& shards() const { return shards_; }
   /// For each kind of failure, the seeds that fail after the fewest events come first.
   [[nodiscard]] const std::map<Kind, std::vector<KeptFailure>>& kept() const { return kept_; }
-  /// What a campaign's ledger counts, with the first line of one of its shards.
-  struct Ways {
+  /// A campaign's fault coverage counters, with the first line of one of its shards.
+  struct Counters {
     BeginLine of;
     std::vector<std::string> names;
   };
-  [[nodiscard]] const std::map<std::string, Ways>& ways() const { return ways_; }
-  [[nodiscard]] bool knows_ways(const ShardIdentity& identity) const;
+  [[nodiscard]] const std::map<std::string, Counters>& counters() const { return counters_; }
+  [[nodiscard]] bool knows_counters(const ShardIdentity& identity) const;
   [[nodiscard]] KindCount count(const Kind& kind) const;
   [[nodiscard]] std::vector<CampaignSum> campaigns() const;
 
  private:
   std::map<std::string, ShardSummary> shards_;  // by the shard's first line, without its time
   std::map<Kind, std::vector<KeptFailure>> kept_;
-  std::map<std::string, Ways> ways_;  // by the first line of the campaign's first shard
+  std::map<std::string, Counters> counters_;  // by the first line of the campaign's first shard
 };
 
 /// Adds what `path` holds to `merged`: a results file, a merged file, or a directory with results
@@ -107,4 +113,4 @@ std::optional<FileProblem> read_into(const std::string& path, Merged& merged);
 /// The lines of a merged file.
 std::string to_text(const Merged& merged);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

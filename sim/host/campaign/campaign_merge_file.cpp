@@ -8,11 +8,12 @@
 #include <fmt/format.h>
 
 #include "core/trace/json.hpp"
+#include "sim/host/base/parse.hpp"
 #include "sim/host/campaign/campaign_json.hpp"
 #include "sim/host/campaign/campaign_merge.hpp"
 #include "sim/host/campaign/campaign_results.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 namespace {
 
 namespace fs = std::filesystem;
@@ -29,25 +30,16 @@ std::string shard_line(const ShardSummary& shard) {
   if (shard.weak != WeakPasses{}) out.key("weak").raw(weak_json(shard.weak));
   out.key("kinds").begin_array();
   for (const auto& [signature, kind] : shard.kinds) {
-    out.begin_object()
-        .member("signature", signature)
-        .member("count", kind.count)
-        .member("first", kind.first)
-        .member("last", kind.last)
-        .end_object();
+    out.begin_object().member("signature", signature).members(kind).end_object();
   }
   out.end_array().end_object();
   return line;
 }
 
-std::string kept_line(const KeptFailure& kept) {
-  return fmt::format(R"x({{"kept":{},"of":{}}})x", failure_json(kept.failure),
-                     begin_line(kept.of.identity, kept.of.begun_s));
-}
-
-std::string ways_of_line(const Merged::Ways& ways) {
-  return fmt::format(R"x({{"ledger":{},"of":{}}})x", ways_line(ways.names),
-                     begin_line(ways.of.identity, ways.of.begun_s));
+/// A record with the shard that it belongs to.
+std::string record_line(std::string_view key, const std::string& json, const BeginLine& of) {
+  return fmt::format(R"({{"{}":{},"of":{}}})", key, json, begin_line(of.identity, of.begun_s)) +
+         '\n';
 }
 
 bool contains(const sim::SeedRange& seeds, u64 seed) {
@@ -90,24 +82,19 @@ std::optional<ShardSummary> parse_shard_line(const nlohmann::json& object) {
   for (const nlohmann::json& each : *kinds) {
     std::string signature;
     KindCount kind;
-    const bool ok = JsonMembers{each}
-                        .read("signature", signature)
-                        .read("count", kind.count)
-                        .read("first", kind.first)
-                        .read("last", kind.last)
-                        .ok();
-    if (!ok) return std::nullopt;
+    if (!JsonMembers{each}.read("signature", signature).read_fields(kind).ok()) return std::nullopt;
     if (!shard.kinds.emplace(signature, kind).second) return std::nullopt;
   }
   if (!is_possible(shard)) return std::nullopt;
   return shard;
 }
 
-bool read_ways_line(const nlohmann::json& object, Merged& merged) {
+bool read_counters_line(const nlohmann::json& object, Merged& merged) {
   const auto of = begin_of(object["of"]);
-  std::vector<std::string> ways;
-  if (!of || !JsonMembers{object["ledger"]}.read("ways", ways).ok()) return false;
-  return !ways.empty() && ways.size() == of->identity.ledger && merged.add_ways(*of, ways);
+  std::vector<std::string> counters;
+  if (!of || !JsonMembers{object["ledger"]}.read("ways", counters).ok()) return false;
+  return !counters.empty() && counters.size() == of->identity.ledger &&
+         merged.add_counters(*of, counters);
 }
 
 /// Adds one line of a merged file. Returns false if it is no such line.
@@ -116,12 +103,14 @@ bool read_merged_line(const nlohmann::json& object, Merged& merged) {
   if (object.contains("shard")) {
     const auto shard = parse_shard_line(object);
     if (!shard) return false;
-    if (!shard->so_far.ledger.empty() && !merged.knows_ways(shard->begin.identity)) return false;
+    if (!shard->so_far.ledger.empty() && !merged.knows_counters(shard->begin.identity)) {
+      return false;
+    }
     merged.add(*shard);
     return true;
   }
   if (!object.contains("of")) return false;
-  if (object.contains("ledger")) return read_ways_line(object, merged);
+  if (object.contains("ledger")) return read_counters_line(object, merged);
   if (!object.contains("kept")) return false;
   const auto failure = failure_of(object["kept"]);
   const auto of = begin_of(object["of"]);
@@ -130,23 +119,14 @@ bool read_merged_line(const nlohmann::json& object, Merged& merged) {
   return true;
 }
 
-FileProblem problem(const std::string& path, u64 line, std::string_view why) {
-  return FileProblem{.exit = Exit::usage, .sentence = fmt::format("{}:{}: {}", path, line, why)};
-}
-
 std::optional<FileProblem> read_merged(const std::string& path, std::string_view text,
                                        Merged& merged) {
-  u64 number = 0;
-  for (std::size_t at = 0; at < text.size();) {
-    const std::size_t end = std::min(text.find('\n', at), text.size());
-    number += 1;
-    const bool first = number == 1;  // the schema, which the caller has read
-    if (!first && !read_merged_line(parse_json_line(text.substr(at, end - at)), merged)) {
-      return problem(path, number, "this is no line of merged results");
-    }
-    at = end + 1;
+  take_line(text);  // the schema, which the caller has read
+  if (text.empty()) return line_problem(path, 1, "a merged file without a shard");
+  for (u64 number = 2; !text.empty(); ++number) {
+    if (read_merged_line(parse_json_line(take_line(text)), merged)) continue;
+    return line_problem(path, number, "this is no line of merged results");
   }
-  if (number < 2) return problem(path, number, "a merged file without a shard");
   return std::nullopt;
 }
 
@@ -163,9 +143,9 @@ std::optional<FileProblem> read_shard(const std::string& path, std::string_view 
   ShardSummary shard{
       .begin = (*file)->begin, .so_far = (*file)->so_far, .weak = (*file)->weak, .kinds = {}};
   shard.weak.cut(kWeakPerShard);
-  if (!(*file)->ways.empty() && !merged.add_ways(shard.begin, (*file)->ways)) {
-    return problem(path, 2,
-                   "its ledger has other counters than that of another shard of this campaign");
+  if (!(*file)->counters.empty() && !merged.add_counters(shard.begin, (*file)->counters)) {
+    return line_problem(
+        path, 2, "its ledger has other counters than that of another shard of this campaign");
   }
   for (const CampaignFailure& failure : (*file)->failures) {
     KindCount& kind = shard.kinds[failure.signature];
@@ -201,12 +181,9 @@ std::optional<FileProblem> read_into(const std::string& path, Merged& merged) {
        at.increment(error)) {
     if (at->path().filename() == kResultsName) files.push_back(at->path().string());
   }
-  if (error) {
-    return FileProblem{.exit = Exit::environment, .sentence = path + ": " + error.message()};
-  }
+  if (error) return io_problem(path, error.value());
   if (files.empty()) {
-    return FileProblem{.exit = Exit::usage,
-                       .sentence = fmt::format("{}: no {} in it", path, kResultsName)};
+    return FileProblem{Exit::usage, fmt::format("{}: no {} in it", path, kResultsName)};
   }
   std::ranges::sort(files);
   for (const std::string& file : files) {
@@ -217,12 +194,14 @@ std::optional<FileProblem> read_into(const std::string& path, Merged& merged) {
 
 std::string to_text(const Merged& merged) {
   std::string text = fmt::format(R"x({{"schema":"{}"}})x", kMergedSchema) + "\n";
-  for (const auto& [key, ways] : merged.ways()) text += ways_of_line(ways) + "\n";
+  for (const auto& [key, counters] : merged.counters()) {
+    text += record_line("ledger", counters_line(counters.names), counters.of);
+  }
   for (const auto& [key, shard] : merged.shards()) text += shard_line(shard) + "\n";
   for (const auto& [kind, kept] : merged.kept()) {
-    for (const KeptFailure& each : kept) text += kept_line(each) + "\n";
+    for (const auto& [of, failure] : kept) text += record_line("kept", failure_json(failure), of);
   }
   return text;
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -4,11 +4,10 @@
 #include <fmt/ranges.h>
 
 #include "sim/host/base/html.hpp"
-#include "sim/host/campaign/campaign_summary.hpp"
 #include "sim/host/run/run_report.hpp"
 #include "sim/host/search/progress.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 namespace {
 
 // The policy forbids the page to load anything.
@@ -87,9 +86,8 @@ std::string scenario_text(const ShardIdentity& identity) {
   return escape_html(identity.scenario + mode);
 }
 
-std::string heading(const std::vector<CampaignSum>& campaigns) {
-  u64 not_run = 0;
-  const ShardTotals total = total_of(campaigns, not_run);
+std::string heading(const CampaignSum& all) {
+  const ShardTotals& total = all.totals;
   std::string html = "<h1>snowflk campaign: ";
   if (total.failed > 0) {
     html +=
@@ -97,7 +95,7 @@ std::string heading(const std::vector<CampaignSum>& campaigns) {
   } else {
     html += fmt::format("<span class=\"good\">{} seeds passed</span>", total.passed);
   }
-  if (not_run > 0) html += fmt::format(", {} not run yet", not_run);
+  if (all.not_run > 0) html += fmt::format(", {} not run yet", all.not_run);
   html += "</h1>\n<dl>";
   const auto row = [&](std::string_view name, const std::string& value) {
     html += fmt::format("<dt>{}</dt><dd>{}</dd>\n", name, value);
@@ -154,7 +152,7 @@ std::string weak_cell(const CampaignSum& sum, u64 count, const std::vector<u64>&
                      fmt::join(first, ", "), first.size() < count ? ", ..." : "");
 }
 
-/// The ways that never came, for each campaign with a ledger.
+/// The counters that are zero, for each campaign with fault coverage.
 std::string never_hit(const std::vector<CampaignSum>& campaigns) {
   std::string html;
   for (const CampaignSum& sum : campaigns) {
@@ -165,8 +163,8 @@ std::string never_hit(const std::vector<CampaignSum>& campaigns) {
                     sum.identity.ledger - sum.never.size(), sum.identity.ledger, sum.never.size());
     if (sum.never.empty()) continue;
     html += "<ul>\n";
-    for (const std::string& way : sum.never) {
-      html += fmt::format("<li><code>{}</code></li>\n", escape_html(way));
+    for (const std::string& counter : sum.never) {
+      html += fmt::format("<li><code>{}</code></li>\n", escape_html(counter));
     }
     html += "</ul>\n";
   }
@@ -224,7 +222,7 @@ std::string shard_table(const Merged& merged) {
 std::string html_report(const Merged& merged) {
   const std::vector<CampaignSum> campaigns = merged.campaigns();
   std::string html{kHead};
-  html += heading(campaigns);
+  html += heading(total_of(campaigns));
   html += failures(merged);
   html += campaign_table(campaigns);
   html += never_hit(campaigns);
@@ -233,4 +231,4 @@ std::string html_report(const Merged& merged) {
   return html;
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -1,12 +1,12 @@
-// Merged results as a page of HTML that needs no other file, no network and no server.
+// Merged results as an HTML report that needs no other file, no network and no server.
 #pragma once
 
 #include <string>
 
 #include "sim/host/campaign/campaign_merge.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 std::string html_report(const Merged& merged);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -12,24 +12,15 @@
 #include <fmt/format.h>
 
 #include "core/base/assert.hpp"
+#include "sim/host/base/parse.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 namespace {
 
 namespace fs = std::filesystem;
 
 constexpr const char* kStateName = "state.json";
 constexpr std::string_view kNotOurs = "this file does not hold the results of a campaign";
-
-FileProblem problem(const std::string& path, int error) {
-  return FileProblem{.exit = Exit::environment,
-                     .sentence = path + ": " + std::generic_category().message(error)};
-}
-
-std::unexpected<FileProblem> wrong_line(const std::string& path, u64 line, std::string_view why) {
-  return std::unexpected(
-      FileProblem{.exit = Exit::usage, .sentence = fmt::format("{}:{}: {}", path, line, why)});
-}
 
 /// Whether a first line that has no end can be the beginning of a campaign's.
 bool may_begin_ours(std::string_view torn) {
@@ -74,8 +65,8 @@ std::string_view contradiction_of_weak(const ShardTotals& before, const Progress
 bool is_less(const ShardTotals& now, const ShardTotals& before) {
   if (now.ran < before.ran || now.failed < before.failed || now.events < before.events) return true;
   if (now.excused < before.excused || now.undecided < before.undecided) return true;
-  for (std::size_t way = 0; way < before.ledger.size(); ++way) {
-    if (now.ledger[way] < before.ledger[way]) return true;
+  for (std::size_t counter = 0; counter < before.ledger.size(); ++counter) {
+    if (now.ledger[counter] < before.ledger[counter]) return true;
   }
   return false;
 }
@@ -94,47 +85,23 @@ std::string_view contradiction(const ShardTotals& before, const ProgressLine& li
   return contradiction_of_weak(before, line, seeds.first);
 }
 
-/// Reads the whole lines of a results file, one after the other.
-class ResultsReader {
- public:
-  /// Takes the next line. Returns what is wrong with it, or nothing.
-  std::string_view take(std::string_view line) {
-    if (!file_) return take_begin(line);
-    return has_ways() ? take_progress(line) : take_ways(line);
+/// Adds a line after the first to `file`. Returns what is wrong with it, or nothing.
+std::string_view add_results_line(ShardFile& file, std::string_view line) {
+  const ShardIdentity& identity = file.begin.identity;
+  if (file.counters.size() != identity.ledger) {
+    file.counters = parse_counters(line).value_or(std::vector<std::string>{});
+    return file.counters.size() == identity.ledger ? ""
+                                                   : "this does not say what the ledger counts";
   }
-  [[nodiscard]] bool has_begun() const { return file_.has_value(); }
-  void set_whole_bytes(u64 bytes) { file_->whole_bytes = bytes; }
-  std::optional<ShardFile> end() { return std::move(file_); }
-
- private:
-  [[nodiscard]] bool has_ways() const { return file_->ways.size() == file_->begin.identity.ledger; }
-  std::string_view take_begin(std::string_view line) {
-    const auto begin = parse_begin(line);
-    if (!begin) return kNotOurs;
-    file_ = ShardFile{.begin = *begin};
-    return {};
-  }
-  std::string_view take_ways(std::string_view line) {
-    auto ways = parse_ways(line);
-    if (!ways || ways->size() != file_->begin.identity.ledger) {
-      return "this does not say what the ledger counts";
-    }
-    file_->ways = *std::move(ways);
-    return {};
-  }
-  std::string_view take_progress(std::string_view line) {
-    auto progress = parse_progress(line, file_->begin.identity);
-    if (!progress) return "this is no line of a campaign's results";
-    const auto why = contradiction(file_->so_far, *progress, seeds_of(file_->begin.identity));
-    if (!why.empty()) return why;
-    if (progress->failure) file_->failures.push_back(*std::move(progress->failure));
-    file_->weak.append(progress->weak);
-    file_->so_far = std::move(progress->so_far);
-    return {};
-  }
-
-  std::optional<ShardFile> file_;
-};
+  auto progress = parse_progress(line, identity);
+  if (!progress) return "this is no line of a campaign's results";
+  const auto why = contradiction(file.so_far, *progress, seeds_of(identity));
+  if (!why.empty()) return why;
+  if (progress->failure) file.failures.push_back(*std::move(progress->failure));
+  file.weak.append(progress->weak);
+  file.so_far = std::move(progress->so_far);
+  return {};
+}
 
 /// Says how the campaign in the directory, `has`, differs from the one that is wanted.
 std::string difference(const ShardIdentity& has, const ShardIdentity& wanted) {
@@ -167,94 +134,70 @@ std::string difference(const ShardIdentity& has, const ShardIdentity& wanted) {
 
 std::expected<std::optional<ShardFile>, FileProblem> parse_results(const std::string& path,
                                                                    std::string_view text) {
-  ResultsReader reader;
-  u64 number = 0;
-  for (std::size_t at = 0; at < text.size();) {
-    const std::size_t end = text.find('\n', at);
-    if (end == std::string_view::npos) {  // a kill cut this line short
-      if (!reader.has_begun() && !may_begin_ours(text)) return wrong_line(path, 1, kNotOurs);
-      break;
-    }
-    number += 1;
-    const auto why = reader.take(text.substr(at, end - at));
-    if (!why.empty()) return wrong_line(path, number, why);
-    at = end + 1;
-    reader.set_whole_bytes(at);
+  const std::size_t whole_bytes = text.rfind('\n') + 1;  // A kill may have cut the last line short.
+  if (whole_bytes == 0 && may_begin_ours(text)) return std::nullopt;
+  std::string_view rest = text.substr(0, whole_bytes);
+  const auto begin = parse_begin(take_line(rest));
+  if (!begin) return std::unexpected(line_problem(path, 1, kNotOurs));
+  ShardFile file{.begin = *begin, .whole_bytes = whole_bytes};
+  for (u64 number = 2; !rest.empty(); ++number) {
+    const auto why = add_results_line(file, take_line(rest));
+    if (!why.empty()) return std::unexpected(line_problem(path, number, why));
   }
-  return reader.end();
+  return file;
 }
 
 std::optional<ProgressLine> read_state(const std::string& directory, const ShardFile& file) {
   const auto text = read_file((fs::path{directory} / kStateName).string());
   if (!text) return std::nullopt;
-  const auto end = text->find('\n');
+  std::string_view rest = *text;
   const ShardIdentity& identity = file.begin.identity;
-  if (end == std::string::npos ||
-      text->compare(0, end, begin_line(identity, file.begin.begun_s)) != 0) {
-    return std::nullopt;
-  }
-  auto state = parse_progress(std::string_view{*text}.substr(end + 1), identity);
+  if (take_line(rest) != begin_line(identity, file.begin.begun_s)) return std::nullopt;
+  auto state = parse_progress(rest, identity);
   if (!state || state->failure || state->so_far.ran <= file.so_far.ran) return std::nullopt;
   if (!contradiction(file.so_far, *state, seeds_of(identity)).empty()) return std::nullopt;
   return state;
 }
-
-ShardResults::ShardResults(ShardResults&& other) noexcept
-    : directory_(std::move(other.directory_)),
-      lock_(std::exchange(other.lock_, -1)),
-      results_(std::exchange(other.results_, -1)),
-      begin_line_(std::move(other.begin_line_)),
-      seeds_(other.seeds_),
-      so_far_(std::move(other.so_far_)),
-      weak_(std::move(other.weak_)),
-      traces_(std::move(other.traces_)) {}
 
 ShardResults::~ShardResults() {
   if (results_ >= 0) ::close(results_);
   if (lock_ >= 0) ::close(lock_);
 }
 
-std::expected<ShardResults, FileProblem> ShardResults::open(const std::string& directory,
-                                                            const ShardIdentity& identity,
-                                                            const std::vector<std::string>& ways,
-                                                            u64 begun_s) {
-  SNOWFLK_ASSERT(identity.ledger == ways.size());
+std::optional<FileProblem> ShardResults::prepare_directory() {
   std::error_code error;
-  fs::create_directories(directory, error);
-  if (error) return std::unexpected(problem(directory, error.value()));
-  ShardResults results;
-  results.directory_ = directory;
-  if (auto failed = results.take_lock()) return std::unexpected(*std::move(failed));
-  for (const auto& entry : fs::directory_iterator{directory, error}) {
-    if (entry.path().filename().string().find(kTemporaryMark) == std::string::npos) continue;
+  fs::create_directories(directory_, error);
+  if (error) return io_problem(directory_, error.value());
+  if (auto failed = take_lock()) return failed;
+  for (const auto& entry : fs::directory_iterator{directory_, error}) {
+    if (entry.path().filename().string().find(kTemporaryInfix) == std::string::npos) continue;
     std::error_code ignored;  // A file that cannot be removed does no harm.
     fs::remove(entry.path(), ignored);
   }
-  if (auto failed = results.go_on(identity, ways, begun_s)) {
-    return std::unexpected(*std::move(failed));
-  }
-  return results;
+  return std::nullopt;
 }
 
 /// Worker processes do not inherit this kind of lock, so it ends with this process in any case.
 std::optional<FileProblem> ShardResults::take_lock() {
   const std::string path = directory_ + "/lock";
   lock_ = ::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0666);
-  if (lock_ < 0) return problem(path, errno);
+  if (lock_ < 0) return io_problem(path, errno);
   struct flock whole = {};
   whole.l_type = F_WRLCK;
   whole.l_whence = SEEK_SET;
   if (::fcntl(lock_, F_SETLK, &whole) == 0) return std::nullopt;
   if (errno == EACCES || errno == EAGAIN) {
-    return FileProblem{.exit = Exit::environment,
-                       .sentence = directory_ + ": another process works on this shard"};
+    return FileProblem{Exit::environment, directory_ + ": another process works on this shard"};
   }
-  return problem(path, errno);
+  return io_problem(path, errno);
 }
 
-std::optional<FileProblem> ShardResults::go_on(const ShardIdentity& identity,
-                                               const std::vector<std::string>& ways, u64 begun_s) {
-  const std::string path = directory_ + "/" + kResultsName;
+std::optional<FileProblem> ShardResults::open(const ShardIdentity& identity,
+                                              const std::vector<std::string>& counters,
+                                              u64 begun_s) {
+  SNOWFLK_ASSERT(identity.ledger == counters.size());
+  if (auto failed = prepare_directory()) return failed;
+  const std::string path = this->path();
   seeds_ = seeds_of(identity);
   std::optional<ShardFile> before;
   if (fs::exists(path)) {
@@ -265,23 +208,23 @@ std::optional<FileProblem> ShardResults::go_on(const ShardIdentity& identity,
     before = *std::move(parsed);
   }
   if (before && before->begin.identity != identity) {
-    return FileProblem{
-        .exit = Exit::usage,
-        .sentence = fmt::format("{}: {}", path, difference(before->begin.identity, identity))};
+    return FileProblem{Exit::usage,
+                       fmt::format("{}: {}", path, difference(before->begin.identity, identity))};
   }
-  if (before && !before->ways.empty() && before->ways != ways) {
-    return FileProblem{.exit = Exit::usage,
-                       .sentence = path + ": its ledger has other counters than this build has"};
+  if (before && !before->counters.empty() && before->counters != counters) {
+    return FileProblem{Exit::usage, path + ": its ledger has other counters than this build has"};
   }
   results_ = ::open(path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0666);
-  if (results_ < 0) return problem(path, errno);
+  if (results_ < 0) return io_problem(path, errno);
   const u64 whole_bytes = before ? before->whole_bytes : 0;
-  if (::ftruncate(results_, static_cast<off_t>(whole_bytes)) != 0) return problem(path, errno);
+  if (::ftruncate(results_, static_cast<off_t>(whole_bytes)) != 0) return io_problem(path, errno);
   begin_line_ = begin_line(identity, before ? before->begin.begun_s : begun_s);
   if (!before) {
     if (auto failed = append(begin_line_)) return failed;
   }
-  if (!ways.empty() && (!before || before->ways.empty())) return append(ways_line(ways));
+  if (!counters.empty() && (!before || before->counters.empty())) {
+    return append(counters_line(counters));
+  }
   if (!before) return std::nullopt;
   if (auto state = read_state(directory_, *before)) {
     before->so_far = std::move(state->so_far);
@@ -294,45 +237,24 @@ std::optional<FileProblem> ShardResults::go_on(const ShardIdentity& identity,
   return std::nullopt;
 }
 
-u64 ShardResults::traces_of(const std::string& signature) const {
-  const auto found = traces_.find(signature);
-  return found == traces_.end() ? 0 : found->second;
-}
-
 std::optional<FileProblem> ShardResults::append(const std::string& line) {
-  const std::string path = directory_ + "/" + kResultsName;
-  if (const int error = write_all(results_, line + "\n"); error != 0) return problem(path, error);
-  if (::fdatasync(results_) != 0) return problem(path, errno);
+  const int error = write_all(results_, line + "\n");
+  if (error != 0) return io_problem(path(), error);
+  if (::fdatasync(results_) != 0) return io_problem(path(), errno);
   return std::nullopt;
 }
 
-std::optional<FileProblem> ShardResults::append_progress(
-    const std::optional<CampaignFailure>& failure) {
-  return append(
-      progress_line({.failure = failure, .so_far = so_far_, .weak = std::exchange(weak_, {})}));
-}
-
-/// Takes the totals after the next seed.
-void ShardResults::take(const ShardTotals& so_far) {
+std::optional<FileProblem> ShardResults::add(const ShardTotals& so_far,
+                                             const std::optional<CampaignFailure>& failure) {
   SNOWFLK_ASSERT(so_far.ran == so_far_.ran + 1);
   SNOWFLK_ASSERT(so_far.ran <= size_of(seeds_));
   const u64 seed = seeds_.first + so_far_.ran;
   if (so_far.excused > so_far_.excused) weak_.excused.push_back(seed);
   if (so_far.undecided > so_far_.undecided) weak_.undecided.push_back(seed);
   so_far_ = so_far;
-}
-
-std::optional<FileProblem> ShardResults::add_pass(const ShardTotals& so_far) {
-  take(so_far);
-  if (so_far.ran % kCheckpointEvery != 0 && so_far.ran != size_of(seeds_)) return std::nullopt;
-  return append_progress({});
-}
-
-std::optional<FileProblem> ShardResults::add_failure(const CampaignFailure& failure,
-                                                     const ShardTotals& so_far) {
-  take(so_far);
-  if (!failure.file.empty()) traces_[failure.signature] += 1;
-  return append_progress(failure);
+  const bool is_checkpoint = so_far.ran % kCheckpointEvery == 0 || so_far.ran == size_of(seeds_);
+  if (!failure && !is_checkpoint) return std::nullopt;
+  return append(progress_line({failure, so_far, std::exchange(weak_, {})}));
 }
 
 std::optional<FileProblem> ShardResults::save_state() {
@@ -341,4 +263,4 @@ std::optional<FileProblem> ShardResults::save_state() {
                     begin_line_ + "\n" + progress_line(state) + "\n");
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

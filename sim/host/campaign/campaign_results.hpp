@@ -1,6 +1,6 @@
 // What a shard writes to disk while it runs, and how it resumes after any kind of end.
 //
-//   results.ndjson   append-only. First which shard it is, and what its ledger counts, if any;
+//   results.ndjson   append-only. First which shard it is, and its coverage counters, if any;
 //                    then a line for each failure, and a line with the totals after every
 //                    kCheckpointEvery seeds and at the end. A shard that was killed and resumed
 //                    leaves the same bytes as one that was not, except for times
@@ -8,7 +8,7 @@
 //   *.trace          the traces of seeds that failed. A trace is complete before a line names it
 //   lock             held by the process that works here
 //
-// The counts of the ledger are part of the totals, so they always belong to exactly the seeds that
+// The coverage counts are part of the totals, so they always belong to exactly the seeds that
 // a line says have been run.
 //
 // If the last line has no end, a kill cut it short, and it is removed. That is done only to a file
@@ -24,7 +24,7 @@
 #include "sim/host/base/files.hpp"
 #include "sim/host/campaign/campaign_lines.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 inline constexpr u64 kCheckpointEvery = 64;
 inline constexpr const char* kResultsName = "results.ndjson";
@@ -32,7 +32,7 @@ inline constexpr const char* kResultsName = "results.ndjson";
 /// A results file as it was read.
 struct ShardFile {
   BeginLine begin;
-  std::vector<std::string> ways = {};  // what the ledger counts
+  std::vector<std::string> counters = {};  // the names of the fault coverage counters
   ShardTotals so_far = {};
   WeakPasses weak = {};
   std::vector<CampaignFailure> failures = {};  // in the order of seeds
@@ -50,40 +50,33 @@ std::optional<ProgressLine> read_state(const std::string& directory, const Shard
 /// The results of the shard that this process runs.
 class ShardResults {
  public:
-  /// Makes `directory`, or resumes what is there. Refuses the results of another shard or campaign.
-  /// REQUIRES: identity.ledger == ways.size().
-  static std::expected<ShardResults, FileProblem> open(const std::string& directory,
-                                                       const ShardIdentity& identity,
-                                                       const std::vector<std::string>& ways,
-                                                       u64 begun_s);
-  ShardResults(ShardResults&& other) noexcept;
+  explicit ShardResults(std::string directory) : directory_(std::move(directory)) {}
   ShardResults(const ShardResults&) = delete;
   ShardResults& operator=(const ShardResults&) = delete;
-  ShardResults& operator=(ShardResults&&) = delete;
   ~ShardResults();
 
   [[nodiscard]] const ShardTotals& so_far() const { return so_far_; }
-  [[nodiscard]] const std::string& directory() const { return directory_; }
-  /// How many traces of this kind of failure are here.
-  [[nodiscard]] u64 traces_of(const std::string& signature) const;
+  [[nodiscard]] std::string path() const { return directory_ + "/" + kResultsName; }
+  /// How many traces earlier processes have written, by the signature of their failure.
+  [[nodiscard]] const std::map<std::string, u64>& traces() const { return traces_; }
 
-  // Each returns what went wrong if the disk fails. Nothing may be added after that.
-  /// The next seed has passed.
-  [[nodiscard]] std::optional<FileProblem> add_pass(const ShardTotals& so_far);
-  /// The next seed has failed.
-  [[nodiscard]] std::optional<FileProblem> add_failure(const CampaignFailure& failure,
-                                                       const ShardTotals& so_far);
+  // Each returns what went wrong. Nothing may be added after that.
+
+  /// Creates the directory, or resumes what is there. Rejects the results of another shard or
+  /// campaign. REQUIRES: identity.ledger == counters.size().
+  [[nodiscard]] std::optional<FileProblem> open(const ShardIdentity& identity,
+                                                const std::vector<std::string>& counters,
+                                                u64 begun_s);
+  /// Records the totals after the next seed, and its failure if it has failed.
+  [[nodiscard]] std::optional<FileProblem> add(const ShardTotals& so_far,
+                                               const std::optional<CampaignFailure>& failure);
   /// This process stops here, and the shard is not done.
   [[nodiscard]] std::optional<FileProblem> save_state();
 
  private:
-  ShardResults() = default;
   std::optional<FileProblem> take_lock();
-  std::optional<FileProblem> go_on(const ShardIdentity& identity,
-                                   const std::vector<std::string>& ways, u64 begun_s);
+  std::optional<FileProblem> prepare_directory();
   std::optional<FileProblem> append(const std::string& line);
-  std::optional<FileProblem> append_progress(const std::optional<CampaignFailure>& failure);
-  void take(const ShardTotals& so_far);
 
   std::string directory_;
   int lock_ = -1;
@@ -95,4 +88,4 @@ class ShardResults {
   std::map<std::string, u64> traces_;
 };
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -8,21 +8,13 @@
 #include "sim/host/campaign/campaign_lines.hpp"
 #include "sim/host/search/driver.hpp"
 
-namespace snowflk::tools {
-
-struct ShardOptions {
-  std::string out;  // the directory of all campaigns
-  SearchLimits limits;
-  std::optional<u64> failures_max;  // the shard stops when it has this many
-  bool json = false;
-};
+namespace snowflk::host {
 
 /// The default name of a campaign: "swarm-1-1000000-1a2b3c4d". All shards of it have the same.
 std::string campaign_name(const ShardIdentity& identity);
-/// The directory of the shard's results: OUT/CAMPAIGN/shard-00003-of-00100.
-std::string shard_directory(const std::string& out, const ShardIdentity& identity);
 
-/// Prints each failure when it is found, and a line at the end.
-Exit run_shard(const Loaded& loaded, const ShardIdentity& identity, const ShardOptions& options);
+/// Prints each failure when it is found, and a summary. `out` is the directory of all campaigns.
+Exit run_shard(const Loaded& loaded, const ShardIdentity& identity, const std::string& out,
+               SearchOptions options);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-namespace snowflk::tools {
+namespace snowflk::host {
 namespace {
 
 using Sums = std::vector<CampaignSum>;
@@ -25,7 +25,7 @@ std::string failures_of(const Merged& merged) {
 bool is_of_other_build(const ShardIdentity& a, const ShardIdentity& b) {
   ShardIdentity other = b;
   other.build = a.build;
-  other.ledger = a.ledger;  // another build may count other ways
+  other.ledger = a.ledger;  // another build may have other counters
   other.format = a.format;
   return a == other && a.build != b.build;
 }
@@ -56,7 +56,7 @@ std::string weak_of(const ShardTotals& totals) {
   return words;
 }
 
-/// A line about the ledger, and one if the files are of format 1.
+/// A line about the fault coverage, and one if the files are of format 1.
 std::string notes_of(const CampaignSum& sum) {
   std::string lines;
   if (!sum.totals.ledger.empty()) {
@@ -118,45 +118,21 @@ std::string warnings_of(const Sums& sums) {
 std::string summary_of(const Merged& merged) {
   const Sums sums = merged.campaigns();
   std::string text = failures_of(merged);
-  u64 shards = 0;
-  u64 shards_done = 0;
-  u64 not_run = 0;
-  const ShardTotals total = total_of(sums, not_run);
+  const CampaignSum all = total_of(sums);
   for (const CampaignSum& sum : sums) {
     if (sums.size() > 1 || sum.not_run > 0) text += campaign_of(merged, sum);
     text += notes_of(sum);
-    shards += sum.identity.shard.count;
-    shards_done += sum.shards_done;
   }
   return text + warnings_of(sums) +
          fmt::format("shards={} done={} seeds={} passed={} failed={} kinds={} not_run={}{}\n",
-                     shards, shards_done, total.ran, total.passed, total.failed,
-                     merged.kept().size(), not_run, weak_of(total));
+                     all.shards, all.shards_done, all.totals.ran, all.totals.passed,
+                     all.totals.failed, merged.kept().size(), all.not_run, weak_of(all.totals));
 }
 
 Exit exit_of(const Merged& merged) {
-  bool complete = true;
-  for (const CampaignSum& sum : merged.campaigns()) {
-    if (sum.totals.failed > 0) return Exit::found;
-    complete = complete && sum.not_run == 0;
-  }
-  return complete ? Exit::pass : Exit::unfinished;
+  const CampaignSum all = total_of(merged.campaigns());
+  if (all.totals.failed > 0) return Exit::found;
+  return all.not_run == 0 ? Exit::pass : Exit::unfinished;
 }
 
-ShardTotals total_of(const std::vector<CampaignSum>& campaigns, u64& not_run) {
-  ShardTotals total;
-  for (const CampaignSum& campaign : campaigns) {
-    total.ran += campaign.totals.ran;
-    total.passed += campaign.totals.passed;
-    total.failed += campaign.totals.failed;
-    total.twice += campaign.totals.twice;
-    total.events += campaign.totals.events;
-    total.wall_ns += campaign.totals.wall_ns;
-    total.excused += campaign.totals.excused;
-    total.undecided += campaign.totals.undecided;
-    not_run += campaign.not_run;
-  }
-  return total;
-}
-
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -7,13 +7,10 @@
 #include "sim/host/base/exit_codes.hpp"
 #include "sim/host/campaign/campaign_merge.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 std::string summary_of(const Merged& merged);
 /// 42 if a seed failed, else 8 if seeds were not run, else 0.
 Exit exit_of(const Merged& merged);
 
-/// Sums the totals of `campaigns`, and adds their remaining seeds to `not_run`.
-ShardTotals total_of(const std::vector<CampaignSum>& campaigns, u64& not_run);
-
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

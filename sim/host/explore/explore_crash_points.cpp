@@ -1,16 +1,14 @@
 #include <algorithm>
 #include <array>
-#include <sstream>
 
 #include <fmt/format.h>
-#include <nlohmann/json.hpp>
 
 #include "sim/host/base/output.hpp"
 #include "sim/host/explore/strategies.hpp"
 #include "sim/host/shrink/watched_effort.hpp"
 #include "sim/search/trial.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 namespace {
 
 using sim::scenario::CrashPoint;
@@ -38,11 +36,11 @@ class ByCrashPoints final : public Strategy {
       : Strategy({.name = "crash-points", .found_as = "crash", .endless = false}),
         limits_(limits) {}
 
-  void identity(KeptMembers& members) override {
+  void identity(SavedFields& members) override {
     members.number("choices_max", limits_.choices_max, 0, kCrashChoicesMax);
     members.number("samples", limits_.samples, 2, kCrashSamplesMax);
   }
-  void progress(KeptMembers& members) override {
+  void progress(SavedFields& members) override {
     for (const auto& [name, value] : kCrashCounts) members.count(name, counts_.*value);
   }
 
@@ -71,32 +69,25 @@ class ByCrashPoints final : public Strategy {
   }
   [[nodiscard]] u64 runs_per_item() const override { return kPointsPerItem; }
 
-  /// Returns a line of counts, then the members that describe the crash that led to a failure.
-  [[nodiscard]] std::string try_item(const Explored& explored, u64 item,
-                                     const AboutTo& about_to) const override {
+  [[nodiscard]] ItemResult try_item(const Explored& explored, u64 item,
+                                    const AboutTo& about_to) const override {
     const sim::scenario::Scenario& scenario = explored.loaded.scenario;
     const u64 first = item * kPointsPerItem;
     const auto points =
         std::span{points_}.subspan(first, std::min(kPointsPerItem, points_.size() - first));
-    const auto tell = [&](const CrashPoint& point) {
+    const auto notify = [&](const CrashPoint& point) {
       if (about_to) about_to(write(point));
     };
     const auto trial = try_crash_points(
-        scenario, sim::scenario::run_options(scenario, explored.seed), points, limits_, tell);
-    std::string text;
-    for (const auto& [name, value] : kCrashCounts) text += fmt::format("{} ", trial.counts.*value);
-    text += '\n';
-    if (trial.finding) text += write(trial.finding->point);
-    return text;
+        scenario, sim::scenario::run_options(scenario, explored.seed), points, limits_, notify);
+    ItemResult result{.found = trial.finding ? write(trial.finding->point) : ""};
+    for (const auto& [name, value] : kCrashCounts) result.counts.push_back(trial.counts.*value);
+    return result;
   }
-  std::string count(const Explored&, u64 /*item*/, const std::string& result) override {
-    std::istringstream in{result};
-    for (const auto& [name, value] : kCrashCounts) {
-      u64 more = 0;
-      in >> more;
-      counts_.*value += more;
-    }
-    return result.substr(result.find('\n') + 1);
+
+  void count(const ItemResult& result) override {
+    auto next = result.counts.begin();
+    for (const auto& [name, value] : kCrashCounts) counts_.*value += *next++;
   }
 
   [[nodiscard]] std::string headline(const Explored& explored) const override {
@@ -105,23 +96,14 @@ class ByCrashPoints final : public Strategy {
         "subsets of up to {} unsynced sectors, or {} subsets of more",
         explored.loaded.name, explored.seed, limits_.choices_max, limits_.samples);
   }
-  [[nodiscard]] std::string summary(const Explored&, const ExploreEnd& end) const override {
-    std::string text;
+  void summarize(const Explored&, const ExploreEnd& end, Summary& line) const override {
     for (const auto& [name, value] : kCrashCounts) {
-      text += fmt::format("{}={} ", name, counts_.*value);
-      if (name == "points") text += fmt::format("of={} ", points_.size());
+      line.add(name, counts_.*value);
+      if (name == "points") line.text("of", points_.size());
     }
-    return text + fmt::format("cpu_s={:.1f} complete={} violations={}",
-                              static_cast<double>(end.cpu_ns) / 1e9, end.complete ? "yes" : "no",
-                              end.found ? 1 : 0);
-  }
-  void add_json(nlohmann::ordered_json& json, const Explored&,
-                const ExploreEnd& end) const override {
-    for (const auto& [name, value] : kCrashCounts) json[std::string{name}] = counts_.*value;
-    json["of"] = points_.size();
-    json["cpu_ns"] = end.cpu_ns;
-    json["complete"] = end.complete;
-    json["violations"] = end.found ? 1 : 0;
+    line.json().member("of", points_.size());
+    end.add_cpu_time(line);
+    line.add("complete", end.complete).add("violations", end.found ? 1 : 0);
   }
 
  private:
@@ -136,4 +118,4 @@ std::unique_ptr<Strategy> explore_by_crash_points(const CrashLimits& limits) {
   return std::make_unique<ByCrashPoints>(limits);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

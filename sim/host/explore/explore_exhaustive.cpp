@@ -14,13 +14,14 @@
 #include "sim/host/base/files.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/host/base/stop_signals.hpp"
+#include "sim/host/base/summary.hpp"
 #include "sim/host/explore/worker_threads.hpp"
 #include "sim/host/search/driver.hpp"
 #include "sim/search/exhaustive/replay.hpp"
 #include "sim/search/exhaustive/saved.hpp"
 #include "sim/search/exhaustive/script.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 namespace {
 
 using sim::exhaustive::Bounds;
@@ -32,10 +33,10 @@ using sim::exhaustive::ReplayStep;
 using sim::exhaustive::Search;
 using Clock = std::chrono::steady_clock;
 
-/// A running search is kept for the first time after kKeepEvery. Keeping it takes at most
-/// 1/kSearchKeepShare of the time.
-constexpr std::chrono::seconds kKeepEvery{1};
-constexpr int kSearchKeepShare = 25;
+/// A running search is saved for the first time after kSaveEvery. Saving it takes at most
+/// 1/kSearchSaveShare of the time.
+constexpr std::chrono::seconds kSaveEvery{1};
+constexpr int kSearchSaveShare = 25;
 
 std::optional<u64> parse_bytes(std::string_view text) {
   u64 number = 0;
@@ -58,17 +59,17 @@ std::expected<Search, Exit> begin(const ExhaustiveArguments& arguments,
     return Search{arguments.bounds};
   }
   std::ifstream file{common.resume, std::ios::binary};
-  if (!file) return std::unexpected(refuse(fmt::format("{}: cannot be read", common.resume)));
+  if (!file) return usage_error("{}: cannot be read", common.resume);
   auto progress = sim::exhaustive::load(build_id(), [&](MutableBytes into) {
     return static_cast<bool>(
         file.read(reinterpret_cast<char*>(into.data()), static_cast<std::streamsize>(into.size())));
   });
   if (progress) return Search{std::move(*progress)};
-  return std::unexpected(refuse(fmt::format("{}: {}", common.resume, progress.error())));
+  return usage_error("{}: {}", common.resume, progress.error());
 }
 
 /// Writes a new file beside `path`, and replaces `path` only when the new file is complete.
-bool keep(const SearchProgress& progress, const std::string& path) {
+bool checkpoint(const SearchProgress& progress, const std::string& path) {
   const std::string beside = path + ".new";
   std::ofstream file{beside, std::ios::binary};
   const bool saved = sim::exhaustive::save(progress, build_id(), [&](Bytes bytes) {
@@ -102,37 +103,19 @@ std::vector<std::byte> identity_of(const Bounds& bounds) {
   return bytes;
 }
 
-/// Whether a search with these bounds may be kept in `path`. Prints why not.
-bool may_keep(const Bounds& bounds, const std::string& path) {
+/// Whether a search with these bounds may be saved in `path`. Prints why not.
+bool may_save(const Bounds& bounds, const std::string& path) {
   std::error_code error;
   if (path == "none" || !std::filesystem::exists(path, error)) return true;
   const std::vector<std::byte> identity = identity_of(bounds);
   std::vector<std::byte> there(identity.size());
   std::ifstream file{path, std::ios::binary};
   file.read(reinterpret_cast<char*>(there.data()), static_cast<std::streamsize>(there.size()));
-  complain(file && there == identity ? holds_this_search(path) : holds_other_search(path));
+  report_occupied(path, file && there == identity);
   return false;
 }
 
-/// Keeps the search now and then, so that one that is killed can be resumed.
-class Keeper {
- public:
-  explicit Keeper(std::string path) : path_(std::move(path)) {}
-  void operator()(const SearchProgress& progress) {
-    const Clock::time_point begun = Clock::now();
-    if (failed_ || path_ == "none" || begun < next_) return;
-    failed_ = !keep(progress, path_);
-    const Clock::time_point ended = Clock::now();
-    next_ = ended + std::max<Clock::duration>(kKeepEvery, kSearchKeepShare * (ended - begun));
-  }
-
- private:
-  std::string path_;
-  bool failed_ = false;  // then it does not try again
-  Clock::time_point next_ = Clock::now() + kKeepEvery;
-};
-
-// ---- What is said ---------------------------------------------------------------------------
+// ---- Output ----- ---------------------------------------------------------------------------
 
 class Watch {
  public:
@@ -143,7 +126,7 @@ class Watch {
                  progress.depth, progress.states(), progress.layer.count() + progress.next.count(),
                  rate(progress));
     }
-    keeper_(progress);
+    save_if_due(progress);
     return !StopSignals::asked() && !is_spent();
   }
   /// Whether the budget is spent, if there is one.
@@ -151,7 +134,7 @@ class Watch {
     return budget_ && std::chrono::nanoseconds{cpu_time_ns()} >= *budget_;
   }
   /// Prints the cost on standard error, because standard output is the same on every machine.
-  void tell_cost(const SearchProgress& progress) const {
+  void print_cost(const SearchProgress& progress) const {
     if (wanted_) fmt::print(stderr, "\r\x1b[K");
     fmt::print(stderr, "{} states a second, {} bytes a state, {} MiB, {} s\n", rate(progress),
                progress.bytes() / std::max<u64>(progress.states(), 1), progress.bytes() >> 20U,
@@ -167,15 +150,26 @@ class Watch {
   }
   /// Earlier calls have seen `resumed` of the states.
   Watch(u64 resumed, Budget budget, const std::string& save)
-      : resumed_(resumed), budget_(budget), keeper_(save) {}
+      : resumed_(resumed), budget_(budget), save_(save) {}
 
  private:
+  /// Saves the search periodically, so that it can be resumed after a kill. It gives up after an
+  /// error.
+  void save_if_due(const SearchProgress& progress) {
+    const Clock::time_point begun = Clock::now();
+    if (save_ == "none" || begun < next_save_) return;
+    if (!checkpoint(progress, save_)) save_ = "none";
+    const Clock::time_point ended = Clock::now();
+    next_save_ = ended + std::max<Clock::duration>(kSaveEvery, kSearchSaveShare * (ended - begun));
+  }
+
   u64 resumed_;
   Budget budget_;
-  Keeper keeper_;
+  std::string save_;
   bool wanted_ = stderr_is_terminal();
   Clock::time_point begun_ = Clock::now();
   Clock::time_point shown_ = begun_;
+  Clock::time_point next_save_ = begun_ + kSaveEvery;
 };
 
 std::string why_stopped(Outcome outcome, const ExhaustiveArguments& arguments,
@@ -200,23 +194,10 @@ std::string why_stopped(Outcome outcome, const ExhaustiveArguments& arguments,
   return {};
 }
 
-std::string summary(const SearchProgress& progress, Outcome outcome) {
-  return fmt::format("states={} transitions={} depth={} complete={} violations={}",
-                     progress.states(), progress.transitions, progress.depth,
-                     outcome == Outcome::complete ? "yes" : "no",
-                     outcome == Outcome::broken ? 1 : 0);
-}
-
 Exit exit_of_search(Outcome outcome, const Replay& replay) {
-  switch (outcome) {
-    case Outcome::complete: return Exit::pass;
-    case Outcome::broken: return replay.property == "assertion" ? Exit::assertion : Exit::safety;
-    case Outcome::incomplete:
-    case Outcome::states_spent:
-    case Outcome::memory_spent:
-    case Outcome::stopped: break;
-  }
-  return Exit::unfinished;
+  if (outcome == Outcome::complete) return Exit::pass;
+  if (outcome != Outcome::broken) return Exit::unfinished;
+  return replay.property == "assertion" ? Exit::assertion : Exit::safety;
 }
 
 struct Report {
@@ -262,45 +243,36 @@ void print_text(const Search& search, const Report& report, const ExhaustiveArgu
   if (const std::string why = why_stopped(report.outcome, arguments, common); !why.empty()) {
     out.line(why);
   }
-  if (!report.kept.empty()) {
-    out.line(fmt::format("to go on: {} sim explore --exhaustive --resume {}", program_name(),
-                         shell_word(report.kept)));
-  }
-  out.line(summary(search.progress(), report.outcome));
+  if (!report.kept.empty()) out.write(resume_line({}, "exhaustive", report.kept));
 }
 
-void print_json(const Search& search, const Report& report, const Watch& watch, Output& out) {
-  const SearchProgress& progress = search.progress();
-  nlohmann::ordered_json json;
-  json["bounds"] = print(progress.bounds);
-  json["states"] = progress.states();
-  json["transitions"] = progress.transitions;
-  json["depth"] = progress.depth;
-  json["complete"] = report.outcome == Outcome::complete;
-  json["violations"] = report.outcome == Outcome::broken ? 1 : 0;
-  json["property"] = report.replay.property;
-  json["sentence"] = report.replay.sentence;
-  json["steps"] = nlohmann::ordered_json::array();
-  for (const ReplayStep& step : report.replay.steps) json["steps"].push_back(telling(step));
-  json["scenario"] = report.scenario;
-  json["scenario_verdict"] = report.verdict;
-  json["resume"] = report.kept;
-  json["states_per_s"] = watch.rate(progress);
-  json["bytes"] = progress.bytes();
-  json["wall_ns"] = watch.nanoseconds_spent();
-  out.line(json.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace));
+std::string summary_line(const SearchProgress& progress, const Report& report, const Watch& watch,
+                         bool as_json) {
+  std::vector<std::string> steps;
+  for (const ReplayStep& step : report.replay.steps) steps.push_back(telling(step));
+  Summary line;
+  trace::JsonWriter& json = line.json().member("bounds", print(progress.bounds));
+  line.add("states", progress.states()).add("transitions", progress.transitions);
+  line.add("depth", progress.depth).add("complete", report.outcome == Outcome::complete);
+  line.add("violations", report.outcome == Outcome::broken ? 1 : 0);
+  json.member("property", report.replay.property);
+  json.key("sentence").raw(dump_json(report.replay.sentence)).key("steps").raw(dump_json(steps));
+  json.key("scenario").raw(dump_json(report.scenario)).member("scenario_verdict", report.verdict);
+  json.key("resume").raw(dump_json(report.kept)).member("states_per_s", watch.rate(progress));
+  json.member("bytes", progress.bytes()).member("wall_ns", watch.nanoseconds_spent());
+  return line.line(as_json);
 }
 
 Exit without_symmetry(const Target& target, ExhaustiveArguments arguments, SearchArguments common,
                       const Bounds& bounds) {
-  SNOWFLK_ASSERT(bounds.symmetry);  // without it, every way exists with the nodes' own names
+  SNOWFLK_ASSERT(bounds.symmetry);  // without it, every path exists with the nodes' own names
   complain(
       "a violation appears only after renaming nodes, so this core does not treat all nodes alike; "
       "the search is repeated with --no-symmetry");
   arguments.bounds = bounds;
   arguments.bounds.symmetry = false;
   common.resume.clear();
-  forget_search(common.save);
+  remove_saved_search(common.save);
   return explore_exhaustive(target, arguments, common);
 }
 
@@ -318,7 +290,7 @@ Exit explore_exhaustive(const Target& target, const ExhaustiveArguments& argumen
   if (!budget) return budget.error();
   auto search = begin(arguments, common);
   if (!search) return search.error();
-  if (!common.saves_back() && !may_keep(search->progress().bounds, common.save)) return Exit::usage;
+  if (!common.saves_back() && !may_save(search->progress().bounds, common.save)) return Exit::usage;
 
   Limits limits{.memory_bytes = *memory};
   if (arguments.states_max > 0) limits.states = arguments.states_max;
@@ -326,26 +298,23 @@ Exit explore_exhaustive(const Target& target, const ExhaustiveArguments& argumen
   Report report;
   report.outcome = search->run(limits, worker_threads(common.jobs), std::ref(watch));
   if (report.outcome == Outcome::broken) {
-    auto way = replay(search->progress().bounds, search->finding());
-    if (!way) return without_symmetry(target, arguments, common, search->progress().bounds);
-    report.replay = std::move(*way);
+    auto path = replay(search->progress().bounds, search->finding());
+    if (!path) return without_symmetry(target, arguments, common, search->progress().bounds);
+    report.replay = std::move(*path);
     write_scenario(target, search->progress().bounds, arguments, report);
   }
   const bool stopped = report.outcome == Outcome::states_spent ||
                        report.outcome == Outcome::memory_spent ||
                        report.outcome == Outcome::stopped;
-  if (!stopped) forget_search(common.save);
-  if (stopped && common.save != "none" && keep(search->progress(), common.save)) {
+  if (!stopped) remove_saved_search(common.save);
+  if (stopped && common.save != "none" && checkpoint(search->progress(), common.save)) {
     report.kept = common.save;
   }
-  watch.tell_cost(search->progress());
+  watch.print_cost(search->progress());
   Output out;
-  if (common.json) {
-    print_json(*search, report, watch, out);
-  } else {
-    print_text(*search, report, arguments, common, out);
-  }
+  if (!common.json) print_text(*search, report, arguments, common, out);
+  out.line(summary_line(search->progress(), report, watch, common.json));
   return out.finish(exit_of_search(report.outcome, report.replay));
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -6,7 +6,7 @@
 #include "sim/host/explore/explore_search.hpp"
 #include "sim/search/exhaustive/bounds.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 struct ExhaustiveArguments {
   sim::exhaustive::Bounds bounds;
@@ -18,4 +18,4 @@ struct ExhaustiveArguments {
 Exit explore_exhaustive(const Target& target, const ExhaustiveArguments& arguments,
                         const SearchArguments& common);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -1,15 +1,13 @@
 #include <algorithm>
 #include <array>
-#include <sstream>
 
 #include <fmt/format.h>
-#include <nlohmann/json.hpp>
 
 #include "sim/host/base/output.hpp"
 #include "sim/host/explore/strategies.hpp"
 #include "sim/scenario/syntax/quantity.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 namespace {
 
 /// Delays of a fast network, of a slow one, and those that only a long silence shows.
@@ -21,46 +19,38 @@ class ByPriorities final : public Strategy {
       : Strategy({.name = "priorities", .found_as = "priorities", .endless = true}),
         arguments_(arguments) {}
 
-  void identity(KeptMembers& members) override {
+  void identity(SavedFields& members) override {
     members.number("depth", arguments_.depth, 1, sim::kPriorityDepthMax);
     members.number("steps", arguments_.steps, 1, kPriorityStepsMax);
     members.text("window", arguments_.window);
   }
-  void progress(KeptMembers& members) override {
+  void progress(SavedFields& members) override {
     members.count("events", events_);
     members.number("nodes", nodes_, 0, sim::kNodesMax);
   }
 
   std::optional<Exit> prepare(const Explored&) override {
     if (arguments_.window.empty()) return std::nullopt;
-    const auto window = sim::scenario::parse_duration(arguments_.window);
-    if (!window) {
-      return refuse(fmt::format("--window: expected a duration such as 200ms, found \"{}\"",
-                                arguments_.window));
-    }
-    window_ = *window;
-    return std::nullopt;
+    window_ = sim::scenario::parse_duration(arguments_.window);
+    if (window_) return std::nullopt;
+    return refuse(fmt::format("--window: expected a duration such as 200ms, found \"{}\"",
+                              arguments_.window));
   }
 
-  /// Returns whether the run failed, its number of events, and how many nodes its world has.
-  [[nodiscard]] std::string try_item(const Explored& explored, u64 seed,
-                                     const AboutTo& about_to) const override {
+  [[nodiscard]] ItemResult try_item(const Explored& explored, u64 seed,
+                                    const AboutTo& about_to) const override {
     sim::scenario::Scenario scenario = explored.loaded.scenario;
     scenario.deviations.priorities = options_of(seed);
     if (about_to) about_to(sim::scenario::write(options_of(seed)));
     const auto options = sim::scenario::run_options(scenario, seed);
     const auto result = sim::scenario::run_in(scenario, options, nullptr);
-    return fmt::format("{} {} {}", result.violation ? 1 : 0, result.events, options.nodes);
+    return {.found = result.violation ? sim::scenario::write(options_of(seed)) : "",
+            .counts = {result.events, options.nodes}};
   }
-  std::string count(const Explored&, u64 seed, const std::string& result) override {
-    std::istringstream in{result};
-    u64 failed = 0;
-    u64 events = 0;
-    u32 nodes = 0;
-    in >> failed >> events >> nodes;
-    events_ += events;
-    nodes_ = std::max(nodes_, nodes);
-    return failed == 0 ? std::string{} : sim::scenario::write(options_of(seed));
+
+  void count(const ItemResult& result) override {
+    events_ += result.counts[0];
+    nodes_ = std::max(nodes_, static_cast<u32>(result.counts[1]));
   }
 
   [[nodiscard]] std::string headline(const Explored& explored) const override {
@@ -73,23 +63,13 @@ class ByPriorities final : public Strategy {
         arguments_.window.empty() ? "drawn for each seed" : arguments_.window, arguments_.depth,
         lanes(), arguments_.steps, arguments_.depth - 1, probability());
   }
-  [[nodiscard]] std::string summary(const Explored& explored,
-                                    const ExploreEnd& end) const override {
-    return fmt::format("runs={} failed={} events={} d={} k={} n={} p={:.2g} cpu_s={:.1f}",
-                       explored.next - explored.seed, end.found ? 1 : 0, events_, arguments_.depth,
-                       arguments_.steps, lanes(), probability(),
-                       static_cast<double>(end.cpu_ns) / 1e9);
-  }
-  void add_json(nlohmann::ordered_json& json, const Explored& explored,
-                const ExploreEnd& end) const override {
-    json["runs"] = explored.next - explored.seed;
-    json["failed"] = end.found ? 1 : 0;
-    json["events"] = events_;
-    json["depth"] = arguments_.depth;
-    json["steps"] = arguments_.steps;
-    json["lanes"] = lanes();
-    json["probability"] = probability();
-    json["cpu_ns"] = end.cpu_ns;
+  void summarize(const Explored& explored, const ExploreEnd& end, Summary& line) const override {
+    line.add("runs", explored.next - explored.seed).add("failed", end.found ? 1 : 0);
+    line.add("events", events_).text("d", arguments_.depth).text("k", arguments_.steps);
+    line.text("n", lanes()).text("p", fmt::format("{:.2g}", probability()));
+    line.json().member("depth", arguments_.depth).member("steps", arguments_.steps);
+    line.json().member("lanes", lanes()).key("probability").raw(dump_json(probability()));
+    end.add_cpu_time(line);
   }
 
  private:
@@ -120,4 +100,4 @@ std::unique_ptr<Strategy> explore_by_priorities(const PriorityArguments& argumen
   return std::make_unique<ByPriorities>(arguments);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -1,23 +1,25 @@
 #include "sim/host/explore/explore_runs.hpp"
 
 #include <algorithm>
+#include <cstdio>
 #include <filesystem>
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include "core/base/assert.hpp"
+#include "sim/base/workers.hpp"
 #include "sim/host/base/files.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/host/run/failure_file.hpp"
 #include "sim/host/run/run_report.hpp"
 #include "sim/host/run/scope.hpp"
 #include "sim/host/search/driver.hpp"
+#include "sim/journal/pack.hpp"
 #include "sim/scenario/syntax/plain_json.hpp"
 #include "sim/search/trial.hpp"
-#include "sim/workers/isolated.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 using Json = nlohmann::ordered_json;
 
@@ -27,12 +29,12 @@ namespace {
 constexpr std::string_view kShortWorlds =
     R"({"story": "A short random world.", "swarm": true, "duration": "4s"})";
 
-/// Leaves room to count on from the first seed.
+/// Later seeds must not overflow.
 constexpr u64 kFirstSeedMax = INT64_MAX / 2;
 constexpr u64 kItemsMax = INT64_MAX;
 
 /// A search that is killed loses at most this much CPU time.
-constexpr u64 kKeepEveryNs = 1'000'000'000;
+constexpr u64 kSaveEveryNs = 1'000'000'000;
 
 OrExit<Loaded> load_explored(const Target& target, const std::string& scenario) {
   if (scenario.empty()) return load_text(target, "short", std::string{kShortWorlds});
@@ -49,50 +51,41 @@ struct FoundRun {
   std::string page;
 };
 
-/// For the page.
-Finished found_as_run(const sim::search::Failure& failure, u64 seed) {
-  Finished run;
-  run.result.seed = seed;
-  run.result.violation = sim::Violation{
-      .property = failure.property, .kind = failure.kind, .sentence = failure.sentence, .rule = {}};
-  return run;
-}
-
 /// Writes the scenario with this seed and these members, and runs it. Returns nothing, after
 /// printing that, if it passes when it is run by itself.
 std::optional<FoundRun> write_found(const Loaded& loaded, u64 seed, const std::string& members,
-                                    std::string_view found_as, const std::string& directory) {
+                                    std::string_view found_as, const SearchDriver& driver) {
   Json file = Json::parse(sim::scenario::plain_json(loaded.text).value(), nullptr, false);
   const Json more = Json::parse("{" + members + "}", nullptr, false);
   SNOWFLK_ASSERT(file.is_object());
   SNOWFLK_ASSERT(more.is_object());
   file.erase("$schema");
   file["seed"] = seed;
-  for (const auto& [key, value] : more.items()) file[key] = value;
+  file.update(more);
   const std::string text = file.dump(2) + "\n";
   const std::string name = fmt::format("{}.{}.json", file_name_of(loaded, seed), found_as);
-  const std::string path = (std::filesystem::path{directory} / name).lexically_normal().string();
+  const std::string path = driver.failure_path(name);
   const auto again = with_scope(load_text(loaded.target, path, text), {});
   if (!again) return std::nullopt;
-  std::error_code created;  // if it fails, write_file() says why
-  std::filesystem::create_directories(std::filesystem::path{path}.parent_path(), created);
-  const auto unwritten = write_file(path, again->text);
-  if (unwritten) complain(unwritten->sentence);
-  FoundRun found{.file = unwritten ? "" : path,
+  const auto saved = driver.save_failure(name, again->text);
+  if (!saved) complain(saved.error().message);
+  FoundRun found{.file = saved.value_or(""),
                  .failure = sim::search::try_out(again->scenario, seed).failure,
                  .how = fmt::format("seed {} of {}, with {}", seed, loaded.name, members),
                  .page = {}};
   if (!found.failure.none()) {
     const std::string page = std::filesystem::path{path}.replace_extension(".html").string();
-    const auto run = found_as_run(found.failure, seed);
-    if (!unwritten && leave_page(*again, seed, page, run)) found.page = page;
+    Finished run;
+    run.result.seed = seed;
+    run.result.violation = {found.failure.property, found.failure.kind, found.failure.sentence};
+    if (saved && write_html_report(*again, seed, page, run)) found.page = page;
     return found;
   }
   // A copy of a user's Raft has repeated its calls, and may have got other answers.
   const auto copied =
       sim::scenario::run(again->scenario, seed, nullptr, {.copies_to_deviate = true}).violation;
   if (copied && copied->kind == sim::ViolationKind::nondeterminism) {
-    std::filesystem::remove(std::exchange(found.file, ""), created);
+    std::remove(std::exchange(found.file, "").c_str());
     found.failure = {copied->property, copied->kind, copied->sentence + '\n' + copied->details};
     return found;
   }
@@ -123,13 +116,14 @@ class Exploration {
         strategy_(&strategy),
         runs_(&runs),
         search_(&search),
-        driver_(explore_policy(strategy.traits().endless),
-                {.jobs = search.jobs, .budget = budget}) {}
+        driver_(
+            explore_policy(strategy.traits().endless),
+            {.jobs = search.jobs, .budget = budget, .failures = runs.found, .json = search.json}) {}
 
   Exit run() {
     const auto begun = search_->resume.empty() ? begin() : resume();
     if (!begun) return begun.error();
-    if (!search_->saves_back() && !may_keep_at(search_->save, identity())) return Exit::usage;
+    if (!search_->saves_back() && !may_save_at(search_->save, identity())) return Exit::usage;
     if (const auto refused = strategy_->prepare(explored_)) return *refused;
     if (explored_.next > items()) {  // only a damaged file says so
       return refuse(fmt::format("{}: $.next: expected a whole number from 0 to {}", search_->resume,
@@ -141,7 +135,7 @@ class Exploration {
     if (!members_of_found_.empty()) {
       const u64 seed = is_endless() ? explored_.next - 1 : explored_.seed;
       found = write_found(explored_.loaded, seed, members_of_found_, strategy_->traits().found_as,
-                          runs_->found);
+                          driver_);
       if (!found) return Exit::nondeterminism;
       driver_.record(exit_of(found->failure));
     }
@@ -158,23 +152,20 @@ class Exploration {
     auto loaded = load_explored(*target_, runs_->scenario);
     if (!loaded) return std::unexpected(loaded.error());
     explored_.loaded = *std::move(loaded);
-    explored_.seed = is_endless() ? 1 : explored_.loaded.scenario.seed;
-    if (!runs_->seed.empty()) {
-      const auto seed = parse_seed(runs_->seed);
-      if (!seed) return std::unexpected(refuse("--seed: " + seed.error()));
-      explored_.seed = *seed;
-    }
+    const auto seed = seed_option(runs_->seed, is_endless() ? 1 : explored_.loaded.scenario.seed);
+    if (!seed) return std::unexpected(seed.error());
+    explored_.seed = *seed;
     if (is_endless() && explored_.seed > kFirstSeedMax) {
-      return std::unexpected(refuse(fmt::format("--seed: expected at most {}", kFirstSeedMax)));
+      return usage_error("--seed: expected at most {}", kFirstSeedMax);
     }
     explored_.next = is_endless() ? explored_.seed : 0;
     return {};
   }
 
   OrExit<void> resume() {
-    const auto state = load_kept_search(*target_, search_->resume, strategy_->traits().name);
+    const auto state = load_saved_search(*target_, search_->resume, strategy_->traits().name);
     if (!state) return std::unexpected(state.error());
-    KeptMembers members{search_->resume, *state};
+    SavedFields members{search_->resume, *state};
     list_identity(members);
     list_progress(members);
     std::string name;
@@ -188,26 +179,26 @@ class Exploration {
     return {};
   }
 
-  void list_identity(KeptMembers& members) {
+  void list_identity(SavedFields& members) {
     strategy_->identity(members);
     members.number("seed", explored_.seed, 0, is_endless() ? kFirstSeedMax : UINT64_MAX);
   }
-  void list_progress(KeptMembers& members) {
+  void list_progress(SavedFields& members) {
     members.number("next", explored_.next, is_endless() ? explored_.seed : 0, kItemsMax);
     members.count("cpu_ns", cpu_ns_);
     strategy_->progress(members);
   }
   Json identity() {
     Json identity = identity_of_search(strategy_->traits().name, explored_.loaded);
-    KeptMembers members{identity};
+    SavedFields members{identity};
     list_identity(members);
     return identity;
   }
-  bool keep() {
+  bool checkpoint() {
     Json state = identity();
-    KeptMembers members{state};
+    SavedFields members{state};
     list_progress(members);
-    return keep_search(search_->save, state);
+    return save_file(search_->save, state.dump() + "\n");
   }
 
   // ---- Trying items ----
@@ -221,7 +212,7 @@ class Exploration {
     return explored_.next + std::min(left, wanted);
   }
   void try_items(u64 end) {
-    const auto work = [&](u64 item) { return strategy_->try_item(explored_, item, {}); };
+    const auto work = [&](u64 item) { return pack(strategy_->try_item(explored_, item, {})); };
     const auto emit = [&, earlier_ns = cpu_ns_](const sim::SeedResult& result) {
       cpu_ns_ = earlier_ns + driver_.summary().cpu_ns;
       return take(result);
@@ -236,35 +227,40 @@ class Exploration {
   }
 
   [[nodiscard]] std::string status_text() const {
-    const auto time = std::chrono::duration_cast<std::chrono::seconds>(driver_.elapsed());
     const std::string of = is_endless() ? "" : fmt::format(" of {}", items());
     return fmt::format("{}: {}{} tried, {}", strategy_->traits().name,
-                       explored_.next - (is_endless() ? explored_.seed : 0), of, time_text(time));
+                       explored_.next - (is_endless() ? explored_.seed : 0), of,
+                       time_text(driver_.elapsed()));
   }
 
   /// Returns false if a run of the item failed.
   bool take(const sim::SeedResult& result) {
-    members_of_found_ = result.status == sim::RunStatus::finished
-                            ? strategy_->count(explored_, result.seed, result.text)
-                            : members_of_last_run(result.seed);
+    if (result.status == sim::RunStatus::finished) {
+      const auto item = unpack<ItemResult>(result.text);
+      strategy_->count(item);
+      members_of_found_ = item.found;
+    } else {
+      members_of_found_ = members_of_last_run(result.seed);
+    }
     explored_.next = result.seed + 1;
     if (!members_of_found_.empty()) return false;
     driver_.record(Exit::pass);
-    if (search_->save != "none" && driver_.summary().cpu_ns - kept_at_ >= kKeepEveryNs) {
-      kept_at_ = driver_.summary().cpu_ns;
-      keep();
+    if (search_->save != "none" && driver_.summary().cpu_ns - saved_at_ >= kSaveEveryNs) {
+      saved_at_ = driver_.summary().cpu_ns;
+      checkpoint();
     }
     return true;
   }
 
-  /// An assertion ended one of the runs of `item`. Trying the item again tells which.
+  /// An assertion ended one of the runs of `item`. Trying the item again shows which.
   [[nodiscard]] std::string members_of_last_run(u64 item) const {
-    sim::SharedValue<std::array<char, 65'536>> shared;
-    auto& text = shared.value();
+    using Text = std::array<char, 65'536>;
+    const auto shared = std::static_pointer_cast<Text>(sim::shared_memory(sizeof(Text)));
+    Text& text = *shared;
     const auto about_to = [&](const std::string& members) {
       text[members.copy(text.data(), text.size() - 1)] = '\0';
     };
-    sim::run_isolated([&] { return strategy_->try_item(explored_, item, about_to); });
+    sim::run_isolated([&] { return strategy_->try_item(explored_, item, about_to).found; });
     return text.data();
   }
 
@@ -275,29 +271,21 @@ class Exploration {
                          .complete = !found && explored_.next == items(),
                          .found = found.has_value()};
     std::string kept;
-    if (end.complete || (found && !found->file.empty())) forget_search(search_->save);
-    if (!end.complete && !found && search_->save != "none" && keep()) kept = search_->save;
-    Output out;
-    if (search_->json) {
-      Json json;
-      strategy_->add_json(json, explored_, end);
-      json["property"] = found ? found->failure.property : "";
-      json["sentence"] = found ? found->failure.sentence : "";
-      json["scenario"] = found ? found->file : "";
-      json["resume"] = kept;
-      out.line(json.dump(-1, ' ', false, Json::error_handler_t::replace));
-    } else {
-      out.line(strategy_->headline(explored_));
-      if (found) out.write(lines_of_found(*target_, *found));
-      if (driver_.interrupted() && !end.complete) out.line("stopped: by a signal");
-      if (!kept.empty()) {
-        out.line("to go on: " + sim_command_line(*target_, fmt::format("explore --{} --resume {}",
-                                                                       strategy_->traits().name,
-                                                                       shell_word(kept))));
-      }
-      out.line(strategy_->summary(explored_, end));
-    }
-    return out.finish(driver_.exit_code(end.complete));
+    if (end.complete || (found && !found->file.empty())) remove_saved_search(search_->save);
+    if (!end.complete && !found && search_->save != "none" && checkpoint()) kept = search_->save;
+    std::string text = strategy_->headline(explored_) + '\n';
+    if (found) text += lines_of_found(*target_, *found);
+    if (driver_.interrupted() && !end.complete) text += "stopped: by a signal\n";
+    if (!kept.empty()) text += resume_line(*target_, strategy_->traits().name, kept);
+    driver_.print_text(text);
+
+    Summary line;
+    strategy_->summarize(explored_, end, line);
+    const FoundRun run = found.value_or(FoundRun{});
+    line.json().key("property").raw(dump_json(run.failure.property));
+    line.json().key("sentence").raw(dump_json(run.failure.sentence));
+    line.json().key("scenario").raw(dump_json(run.file)).key("resume").raw(dump_json(kept));
+    return driver_.finish(line, end.complete);
   }
 
   const Target* target_;
@@ -306,8 +294,8 @@ class Exploration {
   const SearchArguments* search_;
   Explored explored_;
   std::string members_of_found_;
-  u64 cpu_ns_ = 0;   // including earlier processes
-  u64 kept_at_ = 0;  // the driver's CPU time when the search was last saved
+  u64 cpu_ns_ = 0;    // including earlier processes
+  u64 saved_at_ = 0;  // the driver's CPU time when the search was last saved
   SearchDriver driver_;
 };
 
@@ -332,4 +320,4 @@ Exit explore_runs(const Target& target, Strategy& strategy, const RunsArguments&
   return Exploration{target, strategy, runs, search, *budget}.run();
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

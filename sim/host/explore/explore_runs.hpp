@@ -1,20 +1,22 @@
 // `sim explore` by trying runs. A strategy says what to try and what to count; the loop is the same
-// for all of them: it tries numbered items in worker processes, within a budget, keeps the search
+// for all of them: it tries numbered items in worker processes, within a budget, saves the search
 // so that it can be resumed, and writes what it finds as a scenario file.
 #pragma once
 
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 
 #include <nlohmann/json_fwd.hpp>
 
+#include "sim/host/base/summary.hpp"
 #include "sim/host/explore/explore_search.hpp"
 #include "sim/host/run/load_scenario.hpp"
 #include "sim/search/trial.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 /// What the command line says to every strategy.
 struct RunsArguments {
@@ -36,6 +38,20 @@ struct ExploreEnd {
   u64 cpu_ns = 0;         // of all calls that worked on this search
   bool complete = false;  // every item was tried
   bool found = false;     // a run failed
+
+  void add_cpu_time(Summary& line) const {
+    line.text("cpu_s", fmt::format("{:.1f}", static_cast<double>(cpu_ns) / 1e9));
+    line.json().member("cpu_ns", cpu_ns);
+  }
+};
+
+/// What a worker sends back for one item.
+struct ItemResult {
+  std::string found;  // the scenario members that describe the failed run; empty: none failed
+  std::vector<u64> counts{};  // The strategy defines their meaning.
+  std::map<u64, u64> features{};
+
+  SNOWFLK_STATE(found, counts, features);
 };
 
 /// Receives the members of a scenario file (such as "\"forks\": [...]") that describe the run which
@@ -58,10 +74,10 @@ class Strategy {
   virtual ~Strategy() = default;
   [[nodiscard]] const Traits& traits() const { return traits_; }
 
-  /// The members that tell this search from another of the same strategy and scenario.
-  virtual void identity(KeptMembers& members) = 0;
-  /// The members that tell how far it has come.
-  virtual void progress(KeptMembers& members) = 0;
+  /// The members that distinguish this search from another of the same strategy and scenario.
+  virtual void identity(SavedFields& members) = 0;
+  /// The members that record its progress.
+  virtual void progress(SavedFields& members) = 0;
 
   /// Before the first item. Returns an exit code, after printing why, if these runs cannot be
   /// explored.
@@ -75,18 +91,14 @@ class Strategy {
   virtual u64 begin_batch(const Explored& /*explored*/) { return UINT64_MAX; }
 
   /// Tries an item, in a worker process. What it returns goes to count().
-  [[nodiscard]] virtual std::string try_item(const Explored& explored, u64 item,
-                                             const AboutTo& about_to) const = 0;
-  /// Adds up what an item returned, in the order of items. Returns the members that describe the
-  /// run which failed; empty: none did.
-  virtual std::string count(const Explored& explored, u64 item, const std::string& result) = 0;
+  [[nodiscard]] virtual ItemResult try_item(const Explored& explored, u64 item,
+                                            const AboutTo& about_to) const = 0;
+  /// Adds up what an item returned, in the order of items.
+  virtual void count(const ItemResult& result) = 0;
 
   // What is printed at the end.
   [[nodiscard]] virtual std::string headline(const Explored& explored) const = 0;
-  [[nodiscard]] virtual std::string summary(const Explored& explored,
-                                            const ExploreEnd& end) const = 0;
-  virtual void add_json(nlohmann::ordered_json& json, const Explored& explored,
-                        const ExploreEnd& end) const = 0;
+  virtual void summarize(const Explored& explored, const ExploreEnd& end, Summary& line) const = 0;
 
  private:
   Traits traits_;
@@ -99,4 +111,4 @@ Exit exit_of(const sim::search::Failure& failure);
 Exit explore_runs(const Target& target, Strategy& strategy, const RunsArguments& runs,
                   const SearchArguments& search);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

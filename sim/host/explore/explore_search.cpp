@@ -7,50 +7,46 @@
 
 #include "sim/host/base/files.hpp"
 #include "sim/host/base/output.hpp"
-#include "sim/host/base/program_id.hpp"
+#include "sim/host/base/target.hpp"
+#include "sim/host/run/run_report.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 using Json = nlohmann::ordered_json;
 
-u64 KeptMembers::number_at(std::string_view key, u64 value, u64 low, u64 high) {
-  if (to_ != nullptr) {
-    (*to_)[std::string{key}] = value;
-    return value;
-  }
-  const auto member = from_->find(key);
-  const bool whole = member != from_->end() && member->is_number_unsigned();
-  const u64 number = whole ? member->get<u64>() : low;
+const Json& SavedFields::exchange(std::string_view key, Json value) {
+  if (to_ != nullptr) return (*to_)[std::string{key}] = std::move(value);
+  static const Json kMissing;
+  return from_->contains(key) ? from_->at(std::string{key}) : kMissing;
+}
+
+u64 SavedFields::number_at(std::string_view key, u64 value, u64 low, u64 high) {
+  const Json& member = exchange(key, value);
+  const bool whole = member.is_number_unsigned();
+  const u64 number = whole ? member.get<u64>() : low;
   const bool good = whole && low <= number && number <= high;
   expect(good, key, fmt::format("a whole number from {} to {}", low, high));
-  return good ? number : low;
+  return good ? number : value;
 }
 
-void KeptMembers::text(std::string_view key, std::string& value) {
-  if (to_ != nullptr) {
-    (*to_)[std::string{key}] = value;
-    return;
-  }
-  const auto member = from_->find(key);
-  const bool good = member != from_->end() && member->is_string();
-  expect(good, key, "a text");
-  value = good ? member->get<std::string>() : std::string{};
+void SavedFields::text(std::string_view key, std::string& value) {
+  const Json& member = exchange(key, value);
+  expect(member.is_string(), key, "a text");
+  if (member.is_string()) value = member.get<std::string>();
 }
 
-void KeptMembers::numbers(std::string_view key, std::vector<u64>& value) {
-  if (to_ != nullptr) {
-    (*to_)[std::string{key}] = value;
-    return;
-  }
-  const auto member = from_->find(key);
-  const auto is_number = [](const Json& item) { return item.is_number_unsigned(); };
-  const bool good =
-      member != from_->end() && member->is_array() && std::ranges::all_of(*member, is_number);
+void SavedFields::pairs(std::string_view key, std::map<u64, u64>& value) {
+  std::vector<u64> flat;
+  for (const auto& [first, second] : value) flat.insert(flat.end(), {first, second});
+  const Json& list = exchange(key, flat);
+  const bool good = list.is_array() && std::ranges::all_of(list, &Json::is_number_unsigned);
   expect(good, key, "a list of whole numbers");
-  value = good ? member->get<std::vector<u64>>() : std::vector<u64>{};
+  for (std::size_t at = 0; good && at + 1 < list.size(); at += 2) {
+    value[list[at].get<u64>()] = list[at + 1].get<u64>();
+  }
 }
 
-void KeptMembers::expect(bool holds, std::string_view key, std::string_view what) {
+void SavedFields::expect(bool holds, std::string_view key, std::string_view what) {
   if (!holds && fault_.empty()) fault_ = fmt::format("{}: $.{}: expected {}", path_, key, what);
 }
 
@@ -61,21 +57,16 @@ Json identity_of_search(std::string_view strategy, const Loaded& loaded) {
               {"scenario_text", loaded.text}};
 }
 
-std::string holds_other_search(const std::string& path) {
-  return fmt::format(
-      "{}: the file holds another search or something else: choose another --save FILE, or resume "
-      "that search with --resume",
-      path);
+void report_occupied(const std::string& path, bool by_this_search) {
+  const char* const content =
+      by_this_search
+          ? "this search already: continue it with --resume, or remove the file to begin again"
+          : "another search or something else: choose another --save FILE, or resume that search "
+            "with --resume";
+  complain(fmt::format("{}: the file holds {}", path, content));
 }
 
-std::string holds_this_search(const std::string& path) {
-  return fmt::format(
-      "{}: the file holds this search already: continue it with --resume, or remove the file to "
-      "begin again",
-      path);
-}
-
-bool may_keep_at(const std::string& path, const Json& identity) {
+bool may_save_at(const std::string& path, const Json& identity) {
   std::error_code error;
   if (path == "none" || !std::filesystem::exists(path, error)) return true;
   const auto text = read_file(path);
@@ -85,40 +76,42 @@ bool may_keep_at(const std::string& path, const Json& identity) {
                       const auto at = kept.find(member.key());
                       return at != kept.end() && *at == member.value();
                     });
-  complain(same ? holds_this_search(path) : holds_other_search(path));
+  report_occupied(path, same);
   return false;
 }
 
-bool keep_search(const std::string& path, const Json& state) {
-  const auto problem = write_file(path, state.dump() + "\n");
-  if (problem) complain(problem->sentence);
-  return !problem;
+std::string dump_json(const Json& value) {
+  return value.dump(-1, ' ', false, Json::error_handler_t::replace);
 }
 
-void forget_search(const std::string& path) {
+std::string resume_line(const Target& target, std::string_view strategy, const std::string& path) {
+  const std::string words = fmt::format("explore --{} --resume {}", strategy, shell_word(path));
+  return "to go on: " + sim_command_line(target, words) + '\n';
+}
+
+void remove_saved_search(const std::string& path) {
   std::error_code error;
   if (path != "none") std::filesystem::remove(path, error);
 }
 
-OrExit<Json> load_kept_search(const Target& target, const std::string& path,
-                              std::string_view strategy) {
+OrExit<Json> load_saved_search(const Target& target, const std::string& path,
+                               std::string_view strategy) {
   const auto text = read_file(path);
   if (!text) return std::unexpected(refuse(text.error()));
   Json state = Json::parse(*text, nullptr, false);
-  const auto text_of = [&](const char* key) {
-    return state.is_object() && state.contains(key) && state[key].is_string()
-               ? state[key].get<std::string>()
-               : std::string{};
-  };
-  if (text_of("strategy") != strategy) {
-    return std::unexpected(
-        refuse(fmt::format("{}: this file does not hold a search by --{}", path, strategy)));
+  std::string saved_strategy;
+  std::string build;
+  SavedFields members{path, state};
+  members.text("strategy", saved_strategy);
+  members.text("build", build);
+  if (saved_strategy != strategy) {
+    return usage_error("{}: this file does not hold a search by --{}", path, strategy);
   }
-  if (const std::string build = text_of("build"); build != program_id(target)) {
-    return std::unexpected(refuse(fmt::format("{}: it was saved by build {:.100}, and this is {}",
-                                              path, build, program_id(target))));
+  if (build != program_id(target)) {
+    return usage_error("{}: it was saved by build {:.100}, and this is {}", path, build,
+                       program_id(target));
   }
   return state;
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -1,10 +1,11 @@
-// The file in which `sim explore` keeps a search that can be resumed: one JSON object.
+// The file in which `sim explore` saves a search that can be resumed: one JSON object.
 //
 // Reading validates the file: each member is checked against its range, and the first that is wrong
 // is named.
 #pragma once
 
 #include <concepts>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -13,11 +14,11 @@
 
 #include "sim/host/run/load_scenario.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 struct SearchArguments {
   std::string budget;  // CPU time of this call, of all cores together; empty: no limit
-  std::string save;    // the file that keeps the search, or "none"
+  std::string save;    // the file that saves the search, or "none"
   std::string resume;  // the file of a search to resume; empty: a new search
   unsigned jobs = 1;
   bool json = false;
@@ -26,13 +27,14 @@ struct SearchArguments {
   [[nodiscard]] bool saves_back() const { return !resume.empty() && save == resume; }
 };
 
-/// The members of a kept search. A search lists them once, and the list serves writing and reading.
-class KeptMembers {
+/// The members of a saved search. A search lists them once, and the list serves writing and
+/// reading.
+class SavedFields {
  public:
   /// Each member is written into `object`.
-  explicit KeptMembers(nlohmann::ordered_json& object) : to_(&object) {}
+  explicit SavedFields(nlohmann::ordered_json& object) : to_(&object) {}
   /// Each member is read from `object`, which was read from `path`.
-  KeptMembers(std::string path, const nlohmann::ordered_json& object)
+  SavedFields(std::string path, const nlohmann::ordered_json& object)
       : path_(std::move(path)), from_(&object) {}
 
   /// A whole number from `low` to `high`.
@@ -43,17 +45,17 @@ class KeptMembers {
   /// A number of things that were counted.
   void count(std::string_view key, u64& value) { number(key, value, 0, kCountMax); }
   void text(std::string_view key, std::string& value);
-  /// Numbers of any size.
-  void numbers(std::string_view key, std::vector<u64>& value);
-
-  [[nodiscard]] bool reads() const { return from_ != nullptr; }
-  /// The first member that was wrong, in a sentence; empty: none was.
+  /// A flat list: key, value, key, value ...
+  void pairs(std::string_view key, std::map<u64, u64>& value);
+  /// The first member that was wrong, as a message; empty: none was.
   [[nodiscard]] const std::string& fault() const { return fault_; }
 
  private:
   static constexpr u64 kCountMax = 1ULL << 62;
 
   u64 number_at(std::string_view key, u64 value, u64 low, u64 high);
+  /// Writes `value` and returns it, or reads the member. A missing member is null.
+  const nlohmann::ordered_json& exchange(std::string_view key, nlohmann::ordered_json value);
   void expect(bool holds, std::string_view key, std::string_view what);
 
   std::string path_;
@@ -62,22 +64,24 @@ class KeptMembers {
   std::string fault_;
 };
 
-/// The members that tell this search from others, without those that the strategy adds itself.
+/// The members that distinguish this search from others, without those that the strategy adds
+/// itself.
 nlohmann::ordered_json identity_of_search(std::string_view strategy, const Loaded& loaded);
 
-/// Whether the search may be kept at `path`, because nothing is there. Else prints what is there:
+/// Whether the search may be saved at `path`, because nothing is there. Else prints what is there:
 /// the search with this `identity`, or something else.
-bool may_keep_at(const std::string& path, const nlohmann::ordered_json& identity);
-/// Replaces the file in one step. Returns false after printing why it could not.
-bool keep_search(const std::string& path, const nlohmann::ordered_json& state);
-/// The object that keep_search() of this build wrote for `strategy`. Prints what is wrong with it.
-OrExit<nlohmann::ordered_json> load_kept_search(const Target& target, const std::string& path,
-                                                std::string_view strategy);
+bool may_save_at(const std::string& path, const nlohmann::ordered_json& identity);
+/// Compact JSON. Unlike trace::JsonWriter, it leaves UTF-8 unescaped.
+std::string dump_json(const nlohmann::ordered_json& value);
+/// The object that this build saved for `strategy`. Prints what is wrong with it.
+OrExit<nlohmann::ordered_json> load_saved_search(const Target& target, const std::string& path,
+                                                 std::string_view strategy);
+/// The line with the command that resumes the search in `path`.
+std::string resume_line(const Target& target, std::string_view strategy, const std::string& path);
 /// Removes the file of a search that has ended.
-void forget_search(const std::string& path);
+void remove_saved_search(const std::string& path);
 
-// The sentences for a file that must not be replaced.
-std::string holds_other_search(const std::string& path);
-std::string holds_this_search(const std::string& path);
+/// Prints why the file at `path` must not be replaced.
+void report_occupied(const std::string& path, bool by_this_search);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -9,7 +9,7 @@
 #include "sim/search/crash_points.hpp"
 #include "sim/search/forks.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 inline constexpr u64 kPriorityStepsMax = 1'000'000'000;
 
@@ -33,4 +33,4 @@ inline constexpr u32 kForksOfSeedMax = 100'000;
 /// --forks: many seeds, each continued in other ways from rare states.
 std::unique_ptr<Strategy> explore_by_forks(const sim::search::ForkLimits& limits);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -9,7 +9,7 @@
 #include "core/base/assert.hpp"
 #include "sim/host/base/escape.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 namespace {
 
@@ -54,4 +54,4 @@ sim::exhaustive::Workers worker_threads(u32 jobs) {
   };
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -4,9 +4,9 @@
 
 #include "sim/search/exhaustive/search.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 /// Each call of the result runs `jobs` threads and waits for them.
 sim::exhaustive::Workers worker_threads(u32 jobs);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -6,15 +6,15 @@
 #include <fmt/format.h>
 
 #include "core/base/hash.hpp"
+#include "sim/host/base/parse.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 namespace {
 
 constexpr std::string_view kCorpusHead = "snowflk corpus 1";
 
 std::string_view take_corpus_line(std::string_view& rest) {
-  const std::string_view line = rest.substr(0, rest.find('\n'));
-  rest.remove_prefix(std::min(rest.size(), line.size() + 1));
+  const std::string_view line = take_line(rest);
   return line.substr(0, line.find_last_not_of(" \t\r") + 1);
 }
 
@@ -30,18 +30,15 @@ std::optional<FileProblem> parse_corpus(const std::string& name, std::string_vie
                                         Corpus& corpus) {
   if (text.starts_with("\xef\xbb\xbf")) text.remove_prefix(3);
   if (!text.empty() && take_corpus_line(text) != kCorpusHead) {
-    return FileProblem{
-        .sentence = fmt::format("{}:1: a corpus is UTF-8 text, and begins with the line \"{}\"",
-                                name, kCorpusHead)};
+    return line_problem(
+        name, 1,
+        fmt::format("a corpus is UTF-8 text, and begins with the line \"{}\"", kCorpusHead));
   }
   for (u64 number = 2; !text.empty(); ++number) {
     const std::string_view line = take_corpus_line(text);
     if (line.empty() || line.starts_with('#') || line == kCorpusHead) continue;
     const auto recipe = sim::hunt::parse_recipe(line);
-    if (!recipe) {
-      return FileProblem{
-          .sentence = fmt::format("{}:{}: this line names no world; remove it", name, number)};
-    }
+    if (!recipe) return line_problem(name, number, "this line names no world; remove it");
     corpus.push_back(*recipe);
   }
   return std::nullopt;
@@ -57,7 +54,7 @@ std::optional<FileProblem> read_corpora(const std::string& directory, Corpus& co
     if (at->path().filename().string().starts_with('.')) continue;  // Editors leave such files.
     if (at->path().extension() == ".corpus") paths.insert(at->path().string());
   }
-  if (error) return FileProblem{.sentence = fmt::format("{}: {}", directory, error.message())};
+  if (error) return FileProblem{.message = fmt::format("{}: {}", directory, error.message())};
   for (const std::string& path : paths) {
     const auto text = read_file(path);
     if (!text) return text.error();
@@ -66,10 +63,10 @@ std::optional<FileProblem> read_corpora(const std::string& directory, Corpus& co
   return std::nullopt;
 }
 
-std::optional<FileProblem> add_corpus(const std::string& directory, const Corpus& corpus) {
-  if (corpus.empty()) return std::nullopt;
+bool add_corpus(const std::string& directory, const Corpus& corpus) {
+  if (corpus.empty()) return true;
   const std::string text = corpus_text(corpus);
-  return write_file(fmt::format("{}/{:016x}.corpus", directory, hash64(as_bytes(text), 0)), text);
+  return save_file(fmt::format("{}/{:016x}.corpus", directory, hash64(as_bytes(text), 0)), text);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -1,5 +1,5 @@
-// A corpus file has a first line that names its form, and then one recipe a line. A line that
-// begins with # is a comment.
+// A corpus file has a first line that names its format version, and then one recipe a line. A line
+// that begins with # is a comment.
 #pragma once
 
 #include <expected>
@@ -9,7 +9,7 @@
 #include "sim/host/base/files.hpp"
 #include "sim/hunt/recipe.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 using Corpus = std::vector<sim::hunt::Recipe>;
 
@@ -23,6 +23,7 @@ std::optional<FileProblem> parse_corpus(const std::string& name, std::string_vie
 /// Appends those of all files *.corpus, by their names. Makes the directory if there is none.
 std::optional<FileProblem> read_corpora(const std::string& directory, Corpus& corpus);
 /// The file's name comes from its text, so hunts that share a directory overwrite nothing.
-std::optional<FileProblem> add_corpus(const std::string& directory, const Corpus& corpus);
+/// Prints an error and returns false if it cannot be written.
+bool add_corpus(const std::string& directory, const Corpus& corpus);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -1,7 +1,5 @@
 #include "sim/host/hunt/hunt_report.hpp"
 
-#include <filesystem>
-
 #include <fmt/format.h>
 
 #include "core/trace/json.hpp"
@@ -13,19 +11,19 @@
 #include "sim/host/shrink/watched_effort.hpp"
 #include "sim/search/shrink_script.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 namespace {
 
 using sim::hunt::FailureGroup;
 
 /// Each is empty unless it was written.
-struct CaughtFiles {
+struct FailureFiles {
   std::string scenario;
   std::string shrunk;
   std::string page;
 };
 
-void shrink_caught(const Target& target, const std::string& stem, u32 jobs, CaughtFiles& files) {
+void shrink_failure(const Target& target, const std::string& stem, u32 jobs, FailureFiles& files) {
   constexpr u64 kShrinkRuns = 20'000;
   const auto failed = load_failed_run(target, files.scenario, "");
   if (!failed || StopSignals::asked()) return;
@@ -38,54 +36,52 @@ void shrink_caught(const Target& target, const std::string& stem, u32 jobs, Caug
   ShrunkFile file{stem + ".min.json", failure, *failed};
   const auto minimal = shrink_into(file, *failed, failure, kShrinkRuns, effort);
   effort.clear();
-  if (!minimal) return complain(minimal.error().sentence);
+  if (!minimal) return complain(minimal.error().message);
   if (file.last()) files.shrunk = file.path();
-  if (leave_shrunk_page(stem + ".html", *failed, file, failure, *minimal, effort)) {
+  if (write_shrunk_report(stem + ".html", *failed, file, failure, *minimal, effort)) {
     files.page = stem + ".html";
   }
 }
 
 /// Another failure in the same world gets another name.
-std::string stem_of(const FailureGroup& group, const HuntOutput& output) {
-  const auto name =
-      static_cast<u32>(hash64(as_bytes(print(group.first) + group.violation.sentence), 0));
-  return (std::filesystem::path{output.failures} / fmt::format("snowflk-hunt-{:08x}", name))
-      .lexically_normal();
+std::string stem_of(const FailureGroup& group) {
+  const u64 hash = hash64(as_bytes(print(group.first) + group.violation.sentence), 0);
+  return fmt::format("snowflk-hunt-{:08x}", static_cast<u32>(hash));
 }
 
 /// The scenario is printed before it is shrunk, because that may take minutes.
-CaughtFiles leave_caught(const Target& target, const sim::hunt::Subject& subject, u32 jobs,
-                         const FailureGroup& group, const HuntOutput& output, Output& out) {
-  const auto say = [&](const std::string& line) {
-    if (!output.json) out.line(line);
-    out.flush();
-  };
-  say(fmt::format("run {}{}: {} does not hold: {}", group.run,
-                  group.count == 1 ? "" : fmt::format(" and {} more", group.count - 1),
-                  group.violation.property, group.violation.sentence));
-  if (!output.json) out.write(target.notes_on(group.violation));
-  CaughtFiles files;
-  if (output.failures == "none") return files;
-  const std::string stem = stem_of(group, output);
-  if (const auto problem = write_file(stem + ".json", scenario_text(subject, group.first))) {
-    complain(problem->sentence);
+FailureFiles save_failure_group(const Target& target, const sim::hunt::Subject& subject,
+                                const FailureGroup& group, bool shrinks, SearchDriver& driver) {
+  const auto print_line = [&](const std::string& line) { driver.print_text(line + '\n'); };
+  print_line(fmt::format("run {}{}: {} does not hold: {}", group.run,
+                         group.count == 1 ? "" : fmt::format(" and {} more", group.count - 1),
+                         group.violation.property, group.violation.sentence));
+  driver.print_text(target.system().notes_on(group.violation));
+  FailureFiles files;
+  if (!driver.saves_failures()) return files;
+  const std::string stem = stem_of(group);
+  const auto saved = driver.save_failure(stem + ".json", scenario_text(subject, group.first));
+  if (!saved) {
+    complain(saved.error().message);
     return files;
   }
-  files.scenario = stem + ".json";
+  files.scenario = *saved;
   const std::string twice = fmt::format(" --seeds {0}..{0} --twice 100%", group.first.seed);
-  say(fmt::format("to repeat it: {}{}",
-                  sim_command_line(target, "run " + shell_word(files.scenario)),
-                  exit_of_violation(group.violation) == Exit::nondeterminism ? twice : ""));
+  print_line(fmt::format("to repeat it: {}{}",
+                         sim_command_line(target, "run " + shell_word(files.scenario)),
+                         exit_of_violation(group.violation) == Exit::nondeterminism ? twice : ""));
   // Each try would wait for the program, or would fail only by chance.
   const bool resists = group.violation.rule == sim::kHangs ||
                        group.violation.rule.contains("of processor time") ||
                        group.violation.kind == sim::ViolationKind::nondeterminism;
-  if (!output.no_shrink && !resists) shrink_caught(target, stem, jobs, files);
-  if (!files.shrunk.empty()) say("the smallest scenario that fails alike: " + files.shrunk);
-  if (!files.shrunk.empty()) {
-    say("to read its story: " + sim_command_line(target, "run " + shell_word(files.shrunk)));
+  if (shrinks && !resists) {
+    shrink_failure(target, driver.failure_path(stem), driver.options().jobs, files);
   }
-  if (!files.page.empty()) say("to look at it: open " + shell_word(files.page));
+  if (!files.shrunk.empty()) {
+    print_line("the smallest scenario that fails alike: " + files.shrunk);
+    print_line("to read its story: " + sim_command_line(target, "run " + shell_word(files.shrunk)));
+  }
+  if (!files.page.empty()) print_line("to look at it: open " + shell_word(files.page));
   return files;
 }
 
@@ -99,7 +95,7 @@ void write_hunt_counts(const Target& target, const sim::hunt::Tally& tally,
   write_reached(target, tally.named, json.end_object());
   json.key("methods").begin_array();
   for (const auto& method : tally.methods) {
-    json.begin_object().member("name", method.name).member("protocol", method.protocol);
+    json.begin_object().member("name", method.name).member("protocol", method.nodes->json_protocol);
     json.member("worlds", method.runs)
         .member("cost", method.work)
         .member("gain", method.states)
@@ -110,41 +106,36 @@ void write_hunt_counts(const Target& target, const sim::hunt::Tally& tally,
 
 }  // namespace
 
-Exit report_hunt(const Target& target, const sim::hunt::Subject& subject,
-                 const SearchDriver& driver, const sim::hunt::Tally& tally,
-                 const HuntOutput& output) {
-  Output out;
-  std::string text;
-  trace::JsonWriter json{text};
-  write_hunt_counts(target, tally, json.begin_object());
-  if (!driver.limits().budget) json.member("digest", fmt::format("{:016x}", tally.digest));
+Exit report_hunt(const Target& target, const sim::hunt::Subject& subject, SearchDriver& driver,
+                 const sim::hunt::Tally& tally, bool shrinks) {
+  Summary line;
+  trace::JsonWriter& json = line.json();
+  write_hunt_counts(target, tally, json);
+  if (!driver.options().budget) json.member("digest", fmt::format("{:016x}", tally.digest));
   json.key("failures").begin_array();
   const u64 failed = driver.summary().failed;
   for (const FailureGroup& group : tally.failures) {
-    const CaughtFiles files =
-        leave_caught(target, subject, driver.limits().jobs, group, output, out);
+    const FailureFiles files = save_failure_group(target, subject, group, shrinks, driver);
     json.begin_object()
         .member("property", group.violation.property)
         .member("sentence", group.violation.sentence)
-        .member("notes", target.notes_on(group.violation));
+        .member("notes", target.system().notes_on(group.violation));
     json.member("run", group.run).member("count", group.count).member("world", print(group.first));
     json.member("file", files.scenario)
         .member("shrunk", files.shrunk)
         .member("page", files.page)
         .end_object();
   }
-  json.end_array().end_object();
-  if (!output.json) out.write(reached_lines(target, tally.named));
-  out.line(output.json ? text
-                       : fmt::format("runs={} failed={} causes={} states={} kept={}{}", tally.runs,
-                                     failed, tally.failures.size(), tally.all_states(),
-                                     tally.kept.size(), scope_summary(subject.scope)));
-  out.flush();
+  json.end_array();
+  driver.print_text(reached_lines(target, tally.named));
+  line.text("runs", tally.runs).text("failed", failed).text("causes", tally.failures.size());
+  line.text("states", tally.all_states()).text("kept", tally.kept.size());
+  const Exit exit = driver.finish(line.words(scope_summary(subject.scope)), false);
   if (driver.interrupted()) {
     complain(failed == 0 ? "a signal has stopped the hunt"
                          : "a signal has stopped the hunt; sim shrink makes its failures small");
   }
-  return out.finish(driver.exit_code(false));
+  return exit;
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

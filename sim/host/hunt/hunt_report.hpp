@@ -5,17 +5,10 @@
 
 #include "sim/host/hunt/hunt_run.hpp"
 
-namespace snowflk::tools {
-
-struct HuntOutput {
-  std::string failures = ".";  // a directory, or "none"
-  bool no_shrink = false;
-  bool json = false;
-};
+namespace snowflk::host {
 
 /// Returns the exit code of the hunt.
-Exit report_hunt(const Target& target, const sim::hunt::Subject& subject,
-                 const SearchDriver& driver, const sim::hunt::Tally& tally,
-                 const HuntOutput& output);
+Exit report_hunt(const Target& target, const sim::hunt::Subject& subject, SearchDriver& driver,
+                 const sim::hunt::Tally& tally, bool shrinks);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

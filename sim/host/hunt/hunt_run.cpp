@@ -4,11 +4,11 @@
 
 #include <fmt/format.h>
 
-#include "sim/host/run/pack.hpp"
 #include "sim/hunt/distil.hpp"
+#include "sim/journal/pack.hpp"
 #include "sim/scenario/run/twice.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 namespace {
 
@@ -19,10 +19,11 @@ sim::hunt::Report report_of(const sim::SeedResult& result) {
   return report;
 }
 
-sim::hunt::Crew crew_of(SearchDriver& driver, const sim::hunt::Subject& subject, bool with_digests,
-                        const SearchDriver::Status& status) {
+sim::hunt::Executor executor_of(SearchDriver& driver, const sim::hunt::Subject& subject,
+                                bool with_digests, const SearchDriver::Status& status) {
   const auto run = [=, &driver](std::span<const sim::hunt::Recipe> recipes,
-                                sim::hunt::Reached& reached, const sim::hunt::Crew::Take& take) {
+                                sim::hunt::Reached& reached,
+                                const sim::hunt::Executor::Take& take) {
     const auto work = [&](u64 at) {
       return pack(scout(subject, recipes[at], reached, with_digests));
     };
@@ -39,8 +40,9 @@ sim::hunt::Crew crew_of(SearchDriver& driver, const sim::hunt::Subject& subject,
 }  // namespace
 
 sim::hunt::Tally run_hunt(SearchDriver& driver, const sim::hunt::Subject& subject,
-                          const sim::hunt::HuntOptions& options) {
-  const Budget budget = driver.limits().budget;
+                          sim::hunt::HuntOptions options) {
+  options.seed = driver.shard_seed(options.seed);
+  const Budget budget = driver.options().budget;
   sim::hunt::Tally tally;
   std::size_t announced = 0;
   const auto status = [&] {
@@ -58,7 +60,7 @@ sim::hunt::Tally run_hunt(SearchDriver& driver, const sim::hunt::Subject& subjec
                        tally.failures.size(), left);
   };
   // Only a hunt without a time limit is repeatable, and needs digests.
-  hunt(crew_of(driver, subject, !budget, status), options, tally);
+  hunt(executor_of(driver, subject, !budget, status), options, tally);
   driver.clear_status();
   return tally;
 }
@@ -79,27 +81,25 @@ Exit distil_into(const std::string& file, const sim::hunt::Subject& subject, con
     return fmt::format("running {} worlds, {}s", worlds.size(),
                        driver.elapsed() / std::chrono::seconds{1});
   };
-  const auto made = distil(crew_of(driver, subject, false, status), worlds);
+  const auto made = distil(executor_of(driver, subject, false, status), worlds);
   driver.clear_status();
   if (!made) {
     complain("not all worlds were run, so no corpus was written");
     return driver.interrupted() ? Exit::unfinished : Exit::environment;
   }
-  std::string line = fmt::format("worlds={}/{}", made->corpus.size(), worlds.size());
+  Summary line;
+  line.add("worlds", fmt::format("{}/{}", made->corpus.size(), worlds.size()));
   for (std::size_t at = 0; at < made->of.size(); ++at) {
-    line +=
-        fmt::format(" {}={}/{}", name_of(sim::hunt::kSignals[at]), made->states[at], made->of[at]);
+    line.add(name_of(sim::hunt::kSignals[at]),
+             fmt::format("{}/{}", made->states[at], made->of[at]));
   }
-  if (const auto problem = write_file(file, corpus_text(made->corpus) + "# " + line + '\n')) {
-    return refuse(*problem);
-  }
-  Output out;
-  out.line(line);
+  const std::string text = corpus_text(made->corpus) + "# " + line.line(false) + '\n';
+  if (!save_file(file, text)) return Exit::environment;
   if (!made->failures.empty()) {
     complain(fmt::format("{} of the worlds failed; a hunt with this --corpus shows how",
                          made->failures.size()));
   }
-  return out.finish(driver.exit_code(true));
+  return driver.finish(line, true);
 }
 
 Exit exit_of_violation(const sim::Violation& violation) {
@@ -108,4 +108,4 @@ Exit exit_of_violation(const sim::Violation& violation) {
   return static_cast<Exit>(violation.kind);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -5,11 +5,11 @@
 #include "sim/host/search/driver.hpp"
 #include "sim/hunt/hunt.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 /// Hunts until the driver stops, or the options allow no further run.
 sim::hunt::Tally run_hunt(SearchDriver& driver, const sim::hunt::Subject& subject,
-                          const sim::hunt::HuntOptions& options);
+                          sim::hunt::HuntOptions options);
 
 /// Writes the best of `worlds` to `file`, and prints a summary.
 Exit distil_into(const std::string& file, const sim::hunt::Subject& subject, const Corpus& worlds,
@@ -17,4 +17,4 @@ Exit distil_into(const std::string& file, const sim::hunt::Subject& subject, con
 
 Exit exit_of_violation(const sim::Violation& violation);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -1,13 +1,15 @@
 #include "sim/host/node/json_line.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/base/options.hpp"
 #include "sim/base/text/printable.hpp"
 
-namespace snowflk::tools::program {
+namespace snowflk::host::program {
 namespace {
 
 constexpr std::size_t kShownBytes = 100;
@@ -64,6 +66,17 @@ u64 number_in(const Json& value, std::string_view name, u64 most) {
   refuse_value(value, name, fmt::format("an integer from 0 to {}", most));
 }
 
+u32 node_in(const Json& value, std::string_view name) {
+  return static_cast<u32>(number_in(value, name, sim::kNodesMax));
+}
+
+bool is_call(const Json& call, std::string_view name, std::string_view arguments) {
+  if (!call.is_array() || call.empty()) refuse_value(call, "a call", "[NAME, ...]");
+  if (text_in(call[0], "the name of a call") != name) return false;
+  if (std::cmp_equal(call.size(), std::ranges::count(arguments, ',') + 2)) return true;
+  refuse_value(call, "a call", fmt::format(R"(["{}", {}])", name, arguments));
+}
+
 const std::string& text_in(const Json& value, std::string_view name) {
   if (!value.is_string()) refuse_value(value, name, "a string");
   return value.get_ref<const std::string&>();
@@ -74,4 +87,4 @@ const Json& list_in(const Json& value, std::string_view name) {
   return value;
 }
 
-}  // namespace snowflk::tools::program
+}  // namespace snowflk::host::program

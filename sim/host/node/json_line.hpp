@@ -10,7 +10,7 @@
 
 #include "core/base/types.hpp"
 
-namespace snowflk::tools::program {
+namespace snowflk::host::program {
 
 using Json = nlohmann::json;
 
@@ -28,9 +28,13 @@ Json object_in(std::string_view line);
 void allow_keys(const Json& object, std::initializer_list<std::string_view> keys);
 const Json& member_of(const Json& object, std::string_view key);
 u64 number_in(const Json& value, std::string_view name, u64 most = (u64{1} << 53) - 1);
+u32 node_in(const Json& value, std::string_view name);
+/// Whether `call`, which must be [NAME, ...], has this name. If so, it must have as many arguments
+/// as the comma-separated list `arguments` names.
+bool is_call(const Json& call, std::string_view name, std::string_view arguments);
 const std::string& text_in(const Json& value, std::string_view name);
 /// Null counts as an empty list, because Go writes one so.
 const Json& list_in(const Json& value, std::string_view name);
 const Json& list_in(Json&& value, std::string_view name) = delete;
 
-}  // namespace snowflk::tools::program
+}  // namespace snowflk::host::program

@@ -1,5 +1,5 @@
 // The kernel kills only a direct child when its parent dies, and a command such as `go run` has
-// children of its own. So a keeper stands between: it kills the whole process group.
+// children of its own. So a supervisor stands between: it kills the whole process group.
 #include "sim/host/node/line_process.hpp"
 
 #include <fcntl.h>
@@ -17,9 +17,10 @@
 #include <fmt/format.h>
 
 #include "core/base/quantity.hpp"
-#include "sim/workers/child_process.hpp"
+#include "sim/base/user/node_failure.hpp"
+#include "sim/host/workers/child_process.hpp"
 
-namespace snowflk::tools::program {
+namespace snowflk::host::program {
 namespace {
 
 constexpr int kSignalled = 128;
@@ -32,9 +33,9 @@ int code_of(int status) {
   return WIFSIGNALED(status) ? kSignalled + WTERMSIG(status) : WEXITSTATUS(status);
 }
 
-[[noreturn]] void become_shell(const char* command, pid_t keeper) {
+[[noreturn]] void become_shell(const char* command, pid_t supervisor) {
   ::setpgid(0, 0);
-  sim::end_with_parent(keeper);
+  sim::exit_with_parent(supervisor);
   std::signal(SIGPIPE, SIG_DFL);
   sigset_t none;
   ::sigemptyset(&none);
@@ -44,24 +45,24 @@ int code_of(int status) {
 }
 
 /// REQUIRES: all signals are blocked.
-[[noreturn]] void become_keeper(const char* command, pid_t owner, std::array<int, 3> files) {
-  ::setsid();  // A signal for the owner's group must not hit the keeper.
+[[noreturn]] void become_supervisor(const char* command, pid_t parent, std::array<int, 3> files) {
+  ::setsid();  // A signal for the parent's group must not hit the supervisor.
   ::prctl(PR_SET_PDEATHSIG, SIGHUP);
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
   ::prctl(PR_SET_NAME, "node-keeper");
   for (int& file : files) file = ::fcntl(file, F_DUPFD, 3);
   for (int number = 0; const int file : files) ::dup2(file, number++);
   ::closefrom(3);
-  const pid_t keeper = ::getpid();
+  const pid_t supervisor = ::getpid();
   const pid_t shell = ::fork();
   if (shell < 0) ::_exit(kNotExecutable);
-  if (shell == 0) become_shell(command, keeper);
+  if (shell == 0) become_shell(command, supervisor);
   ::setpgid(shell, shell);
   ::closefrom(0);
   sigset_t all;
   ::sigfillset(&all);
   int status = SIGKILL;
-  while (::getppid() == owner && ::waitpid(shell, &status, WNOHANG) == 0 &&
+  while (::getppid() == parent && ::waitpid(shell, &status, WNOHANG) == 0 &&
          ::sigwaitinfo(&all, nullptr) != SIGTERM) {
   }
   ::kill(-shell, SIGKILL);
@@ -84,7 +85,7 @@ void close_once(int& file) {
 
 }  // namespace
 
-LineProcess::LineProcess(const std::string& command) : owner_(::getpid()) {
+LineProcess::LineProcess(const std::string& command) : parent_(::getpid()) {
   int in[2]{-1, -1};
   int out[2]{-1, -1};
   int errors[2]{-1, -1};
@@ -94,32 +95,32 @@ LineProcess::LineProcess(const std::string& command) : owner_(::getpid()) {
   ::pthread_sigmask(SIG_SETMASK, &all, &before);
   if (::pipe2(in, O_CLOEXEC) == 0 && ::pipe2(out, O_CLOEXEC) == 0 &&
       ::pipe2(errors, O_CLOEXEC) == 0) {
-    keeper_ = ::fork();
+    supervisor_ = ::fork();
   }
-  if (keeper_ == 0) become_keeper(command.c_str(), owner_, {in[0], out[1], errors[1]});
+  if (supervisor_ == 0) become_supervisor(command.c_str(), parent_, {in[0], out[1], errors[1]});
   const int error = errno;
   ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
   for (int file : {in[0], out[1], errors[1]}) close_once(file);
   to_ = in[1];
   from_ = out[0];
   errors_ = errors[0];
-  if (keeper_ < 0) {
+  if (supervisor_ < 0) {
     end();
     throw std::system_error{error, std::generic_category(), "no process can be started"};
   }
   for (const int file : {to_, from_, errors_}) ::fcntl(file, F_SETFL, O_NONBLOCK);
 }
 
-bool LineProcess::is_usable() const { return keeper_ > 0 && ::getpid() == owner_; }
+bool LineProcess::is_usable() const { return supervisor_ > 0 && ::getpid() == parent_; }
 
 int LineProcess::end() {
   int status = 0;
   if (is_usable()) {
-    ::kill(keeper_, SIGTERM);
-    while (::waitpid(keeper_, &status, 0) < 0 && errno == EINTR) {
+    ::kill(supervisor_, SIGTERM);
+    while (::waitpid(supervisor_, &status, 0) < 0 && errno == EINTR) {
     }
   }
-  keeper_ = -1;
+  supervisor_ = -1;
   for (int* file : {&to_, &from_, &errors_}) close_once(*file);
   return code_of(status);
 }
@@ -145,18 +146,18 @@ void LineProcess::take_printed() {
   }
 }
 
-std::unexpected<NoAnswer> LineProcess::give_up(NoAnswer::Why why, std::string phrase) {
+void LineProcess::fail(sim::Violation violation) {
   end();
-  return std::unexpected(NoAnswer{why, std::move(phrase)});
+  throw sim::NodeFailure{std::move(violation), printed_};
 }
 
 /// A process closes its files a moment before its exit code is known.
-std::string LineProcess::phrase_end() {
+std::string LineProcess::describe_exit() {
   constexpr int kExitWaitMs = 2000;
   siginfo_t ended{};
   for (int ms = 0; ms < kExitWaitMs && ended.si_pid == 0; ++ms) {
     ::poll(nullptr, 0, 1);
-    ::waitid(P_PID, static_cast<id_t>(keeper_), &ended, WEXITED | WNOHANG | WNOWAIT);
+    ::waitid(P_PID, static_cast<id_t>(supervisor_), &ended, WEXITED | WNOHANG | WNOWAIT);
     take_printed();
   }
   if (ended.si_pid == 0) return "has closed its standard output";
@@ -168,8 +169,7 @@ std::string LineProcess::phrase_end() {
   return fmt::format("has ended with exit code {}", code);
 }
 
-std::expected<std::string_view, NoAnswer> LineProcess::exchange(Duration timeout) {
-  using enum NoAnswer::Why;
+std::string_view LineProcess::exchange(Duration timeout) {
   using Clock = std::chrono::steady_clock;
   output_.clear();
   printed_.clear();
@@ -182,13 +182,11 @@ std::expected<std::string_view, NoAnswer> LineProcess::exchange(Duration timeout
     ::poll(files, input_.empty() ? 2 : 3, kSliceMs);
     if (files[1].revents != 0) take_printed();
     const std::size_t known = output_.size();
-    if (files[0].revents != 0 && read_into(from_, output_) == 0) {
-      return give_up(ended, phrase_end());
-    }
+    if (files[0].revents != 0 && read_into(from_, output_) == 0) fail(sim::fatal(describe_exit()));
     if (std::max(output_.size(), printed_bytes_) > kLineBytesMax) {
-      return give_up(too_much,
-                     fmt::format("writes more than {} MiB to standard {}", kLineBytesMax >> 20,
-                                 printed_bytes_ > kLineBytesMax ? "error" : "output"));
+      fail(sim::against_interface(
+          fmt::format("writes more than {} MiB to standard {}", kLineBytesMax >> 20,
+                      printed_bytes_ > kLineBytesMax ? "error" : "output")));
     }
     if (output_.find('\n', known) != std::string::npos) {
       if (output_.ends_with('\n')) output_.pop_back();
@@ -198,9 +196,12 @@ std::expected<std::string_view, NoAnswer> LineProcess::exchange(Duration timeout
     left = left - std::min(Duration{(looked - before) / std::chrono::nanoseconds{1}},
                            milliseconds(kSliceMs));
   }
-  return give_up(hangs, fmt::format("writes no whole line for {} (it hangs, or does not flush its "
-                                    "output, or needs a longer --node-timeout)",
-                                    print(timeout)));
+  sim::Violation hang =
+      sim::fatal(fmt::format("writes no whole line for {} (it hangs, or does not flush its "
+                             "output, or needs a longer --node-timeout)",
+                             print(timeout)));
+  hang.rule = sim::kHangs;
+  fail(std::move(hang));
 }
 
-}  // namespace snowflk::tools::program
+}  // namespace snowflk::host::program

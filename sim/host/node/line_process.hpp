@@ -1,4 +1,4 @@
-// A child process that answers each line with a line. It ends with this process, however that ends.
+// A child process that answers each line with a line. It is killed when this process exits.
 #pragma once
 
 #include <sys/types.h>
@@ -8,18 +8,13 @@
 #include <string_view>
 
 #include "core/base/types.hpp"
+#include "sim/base/violation.hpp"
 
-namespace snowflk::tools::program {
+namespace snowflk::host::program {
 
 inline constexpr std::size_t kLineBytesMax = 16 << 20;
 /// So many of the last bytes that it has printed on standard error are kept for one answer.
 inline constexpr std::size_t kPrintedBytesMax = 8 << 10;
-
-struct NoAnswer {
-  enum class Why : u8 { ended, hangs, too_much };
-  Why why = Why::ended;
-  std::string phrase;  // It follows "the program".
-};
 
 class LineProcess {
  public:
@@ -34,8 +29,9 @@ class LineProcess {
   /// The next exchange() sends this.
   std::string& input() { return input_; }
   /// Returns all that it has written when a line is complete, without the last line break. The
-  /// result is valid until the next call. After an error the process has ended.
-  std::expected<std::string_view, NoAnswer> exchange(Duration timeout);
+  /// result is valid until the next call. After an error it kills the process and throws
+  /// NodeFailure.
+  std::string_view exchange(Duration timeout);
   /// What it has printed on standard error during the last exchange().
   [[nodiscard]] const std::string& printed() const { return printed_; }
   /// Kills it, and all that it has started. Returns its exit code, or 128 plus a signal.
@@ -44,11 +40,11 @@ class LineProcess {
  private:
   void send_input();
   void take_printed();
-  std::unexpected<NoAnswer> give_up(NoAnswer::Why why, std::string phrase);
-  std::string phrase_end();
+  [[noreturn]] void fail(sim::Violation violation);
+  std::string describe_exit();
 
-  pid_t owner_;
-  pid_t keeper_ = -1;
+  pid_t parent_;
+  pid_t supervisor_ = -1;
   int to_ = -1;
   int from_ = -1;
   int errors_ = -1;
@@ -59,4 +55,4 @@ class LineProcess {
   std::size_t printed_bytes_ = 0;
 };
 
-}  // namespace snowflk::tools::program
+}  // namespace snowflk::host::program

@@ -7,7 +7,7 @@
 #include "sim/host/node/store_program.hpp"
 #include "sim/host/run/run_report.hpp"
 
-namespace snowflk::tools::program {
+namespace snowflk::host::program {
 namespace {
 
 constexpr u64 kProtocolVersion = 1;
@@ -53,15 +53,8 @@ void NodeProgram::exchange(LineProcess& process,
                            const std::function<void(const Json&)>& take) const {
   constexpr std::size_t kErrorBytesMax = 300;
   const auto line = process.exchange(options_.timeout);
-  if (!line) {
-    const auto& [why, phrase] = line.error();
-    sim::Violation found =
-        why == NoAnswer::Why::too_much ? sim::against_interface(phrase) : sim::fatal(phrase);
-    if (why == NoAnswer::Why::hangs) found.rule = sim::kHangs;
-    throw sim::NodeFailure{std::move(found), process.printed()};
-  }
   try {
-    const Json answer = object_in(*line);
+    const Json answer = object_in(line);
     const auto error = answer.find("error");
     if (error == answer.end()) return take(answer);
     const std::string text = sim::printable(text_in(*error, "\"error\""), kErrorBytesMax);
@@ -93,4 +86,4 @@ void ProgramNode::ask(std::string_view members, const std::function<void(const J
   });
 }
 
-}  // namespace snowflk::tools::program
+}  // namespace snowflk::host::program

@@ -11,7 +11,7 @@
 #include "sim/host/node/with_program.hpp"
 #include "snowflk/store_node.hpp"
 
-namespace snowflk::tools::program {
+namespace snowflk::host::program {
 
 /// A process, and the numbers of the nodes that it serves.
 struct NodeProcess {
@@ -69,4 +69,4 @@ class ProgramNode {
   u32 number_ = 1;
 };
 
-}  // namespace snowflk::tools::program
+}  // namespace snowflk::host::program

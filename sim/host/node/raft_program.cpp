@@ -9,7 +9,7 @@
 #include "sim/host/node/node_program.hpp"
 #include "sim/systems/light/registers.hpp"
 
-namespace snowflk::tools::program {
+namespace snowflk::host::program {
 namespace {
 
 using protocol::Entry;
@@ -61,10 +61,6 @@ std::string command_in(const Json& value) {
 
 // ---- Answers ------------------------------------------------------------------------------------
 
-u32 id_in(const Json& value, std::string_view name) {
-  return static_cast<u32>(number_in(value, name, sim::kNodesMax));
-}
-
 std::vector<Entry> entries_in(const Json& list) {
   std::vector<Entry> entries;
   for (const Json& entry : list_in(list, "entries")) {
@@ -84,32 +80,24 @@ protocol::Role role_in(const Json& value) {
 }
 
 void perform(const Json& call, Host& host) {
-  if (!call.is_array() || call.empty()) refuse_value(call, "a call", "[NAME, ...]");
-  const std::string& name = text_in(call[0], "the name of a call");
-  const auto takes = [&](std::size_t count, std::string_view arguments) {
-    if (call.size() == count + 1) return;
-    refuse_value(call, "a call", fmt::format(R"(["{}", {}])", name, arguments));
-  };
-  const bool waits = name.starts_with("store_");
-  if (name == "send") {
-    takes(3, "TO, NAME, BODY");
-    const u32 to = id_in(call[1], "the receiver");
+  if (is_call(call, "send", "TO, NAME, BODY")) {
+    const u32 to = node_in(call[1], "the receiver");
     host.send(to, text_in(call[2], "the name of a message"), call[3].dump());
-  } else if (name == "wake_at") {
-    takes(1, "TIME");
+  } else if (is_call(call, "wake_at", "TIME")) {
     if (call[1].is_null()) return host.wake_at(protocol::Time::max());
     host.wake_at(Microseconds{number_in(call[1], "a time")});
-  } else if (name == "store_vote" || name == "write_vote") {
-    takes(2, "TERM, VOTE");
+  } else if (is_call(call, "store_vote", "TERM, VOTE") ||
+             is_call(call, "write_vote", "TERM, VOTE")) {
     const u64 term = number_in(call[1], "a term");
-    const u32 vote = id_in(call[2], "a vote");
-    waits ? host.store_vote(term, vote) : static_cast<void>(host.write_vote(term, vote));
-  } else if (name == "store_entries" || name == "write_entries") {
-    takes(2, "FIRST, ENTRIES");
+    const u32 vote = node_in(call[2], "a vote");
+    if (call[0] == "store_vote") return host.store_vote(term, vote);
+    static_cast<void>(host.write_vote(term, vote));
+  } else if (is_call(call, "store_entries", "FIRST, ENTRIES") ||
+             is_call(call, "write_entries", "FIRST, ENTRIES")) {
     const u64 first = number_in(call[1], "an index");
     const std::vector<Entry> entries = entries_in(call[2]);
-    waits ? host.store_entries(first, entries)
-          : static_cast<void>(host.write_entries(first, entries));
+    if (call[0] == "store_entries") return host.store_entries(first, entries);
+    static_cast<void>(host.write_entries(first, entries));
   } else {
     refuse_value(call[0], "the name of a call",
                  "send, wake_at, store_vote, store_entries, write_vote or write_entries");
@@ -162,10 +150,10 @@ class ProgramServer final : public AnyServer {
     if (const auto change = answer.find("log"); change != answer.end()) change_log(*change);
     status_ = {.role = role_in(member_of(answer, "role")),
                .term = number_in(member_of(answer, "term"), "\"term\""),
-               .vote = id_in(member_of(answer, "vote"), "\"vote\""),
+               .vote = node_in(member_of(answer, "vote"), "\"vote\""),
                .last_index = log_.size(),
                .commit_index = number_in(member_of(answer, "commit"), "\"commit\""),
-               .leader = answer.contains("leader") ? id_in(answer["leader"], "\"leader\"") : 0};
+               .leader = answer.contains("leader") ? node_in(answer["leader"], "\"leader\"") : 0};
     for (const Json& call : list_in(member_of(answer, "do"), "\"do\"")) perform(call, host);
   }
 
@@ -189,4 +177,4 @@ std::unique_ptr<AnyServer> start_raft(Host& host, const protocol::Stored& stored
   return std::make_unique<ProgramServer>(host, stored);
 }
 
-}  // namespace snowflk::tools::program
+}  // namespace snowflk::host::program

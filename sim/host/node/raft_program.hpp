@@ -3,8 +3,8 @@
 
 #include "snowflk/protocol.hpp"
 
-namespace snowflk::tools::program {
+namespace snowflk::host::program {
 
 std::unique_ptr<AnyServer> start_raft(protocol::Host& host, const protocol::Stored& stored);
 
-}  // namespace snowflk::tools::program
+}  // namespace snowflk::host::program

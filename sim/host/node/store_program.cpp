@@ -1,12 +1,14 @@
 // Turns each call of a node into an input line, and the answer into calls of its host.
 #include "sim/host/node/store_program.hpp"
 
+#include <functional>
+
 #include <fmt/format.h>
 
 #include "sim/base/options.hpp"
 #include "sim/host/node/node_program.hpp"
 
-namespace snowflk::tools::program {
+namespace snowflk::host::program {
 namespace {
 
 constexpr std::chrono::microseconds kTimeUnit{1};
@@ -21,10 +23,6 @@ stores::Time span_in(const Json& value, std::string_view name) {
   return kTimeUnit * static_cast<i64>(number_in(value, name));
 }
 
-u32 node_in(const Json& value, std::string_view name) {
-  return static_cast<u32>(number_in(value, name, sim::kNodesMax));
-}
-
 u32 count_in(const Json& value, std::string_view name) {
   if (value == "all") return stores::kAll;
   if (value == "minority") return stores::kMinority;
@@ -32,12 +30,12 @@ u32 count_in(const Json& value, std::string_view name) {
   return node_in(value, name);
 }
 
-stores::Survives survives_in(const Json& claims) {
-  if (!claims.is_object()) refuse_value(claims, "\"survives\"", "an object");
-  allow_keys(claims, {"down", "down_for_good", "restarts", "loss", "reordering", "duplicates",
-                      "pauses", "clock_jumps", "drift_ppm", "delay", "served_within"});
-  const auto take = [&](const char* key, auto& claim, auto read) {
-    if (claims.contains(key)) claim = read(claims[key], fmt::format("\"{}\"", key));
+stores::Survives survives_in(const Json& fault_model) {
+  if (!fault_model.is_object()) refuse_value(fault_model, "\"survives\"", "an object");
+  allow_keys(fault_model, {"down", "down_for_good", "restarts", "loss", "reordering", "duplicates",
+                           "pauses", "clock_jumps", "drift_ppm", "delay", "served_within"});
+  const auto take = [&](const char* key, auto& member, auto read) {
+    if (fault_model.contains(key)) member = read(fault_model[key], fmt::format("\"{}\"", key));
   };
   stores::Survives survives;
   take("down", survives.down, count_in);
@@ -74,14 +72,10 @@ stores::Fields shown_in(const Json& object) {
 }
 
 void perform_for_store(const Json& call, stores::Host& host) {
-  if (!call.is_array() || call.empty()) refuse_value(call, "a call", "[NAME, ...]");
-  const std::string& verb = text_in(call[0], "the name of a call");
-  const auto is = [&](std::string_view wanted, std::string_view arguments) {
-    if (verb != wanted) return false;
-    if (std::cmp_equal(call.size(), std::ranges::count(arguments, ',') + 2)) return true;
-    refuse_value(call, "a call", fmt::format(R"(["{}", {}])", verb, arguments));
+  const auto is = std::bind_front(is_call, std::cref(call));
+  const auto name = [&] {
+    return text_in(call[1], "the first argument of " + call[0].get<std::string>());
   };
-  const auto name = [&] { return text_in(call[1], "the first argument of " + verb); };
   const auto request = [&] { return number_in(call[1], "the id of a request"); };
   if (is("send", "TO, NAME, BODY")) {
     return host.send(node_in(call[1], "the receiver"), text_in(call[2], "the name of a message"),
@@ -178,8 +172,8 @@ AnyStore store_in(const Json& greeting) {
   if (names != std::set<std::string>{"read", "write"}) {
     refuse_value(operations, "\"operations\"", R"(["read", "write"] or ["read", "write", "cas"])");
   }
-  if (const Json claims = greeting.value("survives", Json{}); !claims.is_null()) {
-    store.survives = survives_in(claims);
+  if (const Json fault_model = greeting.value("survives", Json{}); !fault_model.is_null()) {
+    store.survives = survives_in(fault_model);
   }
   const Json states = greeting.value("states", Json{});
   for (const Json& name : list_in(states, "\"states\"")) {
@@ -188,4 +182,4 @@ AnyStore store_in(const Json& greeting) {
   return store;
 }
 
-}  // namespace snowflk::tools::program
+}  // namespace snowflk::host::program

@@ -4,9 +4,9 @@
 #include "sim/host/node/json_line.hpp"
 #include "snowflk/store_node.hpp"
 
-namespace snowflk::tools::program {
+namespace snowflk::host::program {
 
 /// Throws WrongLine.
 AnyStore store_in(const Json& greeting);
 
-}  // namespace snowflk::tools::program
+}  // namespace snowflk::host::program

@@ -13,7 +13,7 @@
 #include "sim/host/node/raft_program.hpp"
 #include "sim/scenario/syntax/quantity.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 namespace program {
 namespace {
 
@@ -33,14 +33,16 @@ std::string fields_of(std::string_view /*name*/, std::string_view bytes) {
 
 void renew_process() { the_program()->renew(); }
 
-std::expected<AnyProtocol, sim::Violation> open_program(const ProgramOptions& options) {
+OrExit<AnyProtocol> open_program(const ProgramOptions& options) {
   NodeProgram& program = the_program().emplace(options);
   std::at_quick_exit(renew_process);  // A worker waits for its program, which leaves no zombie.
   try {
     program.process();
-  } catch (sim::NodeFailure& failure) {
-    failure.violation.details = sim::last_errors(failure.printed);
-    return std::unexpected(failure.violation);
+  } catch (const sim::NodeFailure& failure) {
+    complain(fmt::format("--node: `{}` gives no valid greeting: it {}",
+                         sim::printable(options.command), failure.violation.sentence));
+    fmt::print(stderr, "{}", sim::last_errors(failure.printed));
+    return std::unexpected(Exit::usage);
   }
   return AnyProtocol{.name = "the program",
                      .messages = program.messages(),
@@ -55,6 +57,7 @@ std::expected<AnyProtocol, sim::Violation> open_program(const ProgramOptions& op
 }  // namespace program
 
 Exit run_with_program(const Target& target, ProgramOptions& arguments, const Action& action) {
+  // Depends on the kind of node: --node would silently replace the user's compiled-in code.
   if (!target.provides(Needs::store)) {
     return refuse(
         fmt::format("--node: this program tests {}, so use snowflk itself", target.name()));
@@ -69,15 +72,10 @@ Exit run_with_program(const Target& target, ProgramOptions& arguments, const Act
     words.insert(words.end(), {"--node-timeout", arguments.timeout_text});
   }
   const auto raft = program::open_program(arguments);
-  if (!raft) {
-    complain(fmt::format("--node: `{}` gives no valid greeting: it {}",
-                         sim::printable(arguments.command), raft.error().sentence));
-    fmt::print(stderr, "{}", raft.error().details);
-    return Exit::usage;
-  }
+  if (!raft) return raft.error();
   if (const auto wrong = sim::invalid(*raft)) return refuse("--node: " + *wrong);
-  const UserCode code{nullptr, &*raft, std::move(words)};
+  const UserCode code{*raft, std::move(words)};
   return action(code.target());
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

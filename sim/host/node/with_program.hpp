@@ -6,7 +6,7 @@
 #include "core/base/types.hpp"
 #include "sim/host/base/target.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 struct ProgramOptions {
   std::string command;             // for /bin/sh
@@ -19,4 +19,4 @@ struct ProgramOptions {
 /// snowflk_runner does not link this folder, and has a definition that refuses.
 Exit run_with_program(const Target& target, ProgramOptions& arguments, const Action& action);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -10,14 +10,14 @@
 #include "sim/scenario/scenario.hpp"
 #include "sim/scenario/syntax/form.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 namespace {
 
 /// Whether the scenario depends on keys and values in a way that its parser does not see.
 bool needs_keys(const sim::scenario::Scenario& scenario) {
   using sim::scenario::Subject;
-  const auto of_values = [](const sim::scenario::Claim& claim) {
-    return claim.subject == Subject::value || claim.subject == Subject::value_at;
+  const auto of_values = [](const sim::scenario::Claim& expectation) {
+    return expectation.subject == Subject::value || expectation.subject == Subject::value_at;
   };
   const auto* workload = scenario.file.find("workload");
   if (workload != nullptr && workload->find("value_bytes") != nullptr) return true;
@@ -38,6 +38,7 @@ bool can_run(const Target& target, const EmbeddedFile& bundled) {
 std::expected<std::string, FileProblem> read_file_or_bundled(const Target& target,
                                                              const std::string& name) {
   auto text = read_file(name);
+  // Depends on the kind of node: the bundled scenarios expect the messages of our own Raft.
   if (text || !target.provides(Needs::our_raft)) return text;
   std::error_code ignored;
   const std::filesystem::path path{name};
@@ -49,7 +50,7 @@ std::expected<std::string, FileProblem> read_file_or_bundled(const Target& targe
     names.push_back(scenario.stem());
     if (scenario.stem() != name) continue;
     if (can_run(target, scenario)) return std::string{scenario.text};
-    text.error().sentence = fmt::format(
+    text.error().message = fmt::format(
         "{}: this scenario needs the key-value store, and this program replicates {} (see {} sim "
         "list)",
         name, target.name(), program_name());
@@ -58,10 +59,10 @@ std::expected<std::string, FileProblem> read_file_or_bundled(const Target& targe
   const std::string hint = sim::scenario::hint(path.stem().string(), names);
   const bool looks_like_a_file = name.find_first_of("/.") != std::string::npos;
   if (is_missing && (!looks_like_a_file || !hint.empty())) {
-    text.error().sentence += fmt::format(
+    text.error().message += fmt::format(
         ", and no bundled scenario has this name{} (see {} sim list)", hint, program_name());
   }
   return text;
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

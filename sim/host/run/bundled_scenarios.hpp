@@ -8,7 +8,7 @@
 #include "sim/host/base/files.hpp"
 #include "sim/host/base/target.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 /// They are ordered by topic. sim/host/CMakeLists.txt writes the definition.
 std::span<const EmbeddedFile> bundled_scenarios();
@@ -20,4 +20,4 @@ bool can_run(const Target& target, const EmbeddedFile& bundled);
 std::expected<std::string, FileProblem> read_file_or_bundled(const Target& target,
                                                              const std::string& name);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

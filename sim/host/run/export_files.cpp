@@ -1,4 +1,4 @@
-// A run in the forms of other tools: Perfetto, ShiViz, and Mermaid's sequence diagrams.
+// A run in the formats of other tools: Perfetto, ShiViz, and Mermaid's sequence diagrams.
 #include <algorithm>
 #include <array>
 
@@ -8,7 +8,7 @@
 #include "sim/host/run/run_files.hpp"
 #include "sim/page/event_text.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 namespace {
 
 /// "n2"; "world" for what happens to no node.
@@ -22,13 +22,13 @@ class ChromeFile final : public RunFile {
  public:
   using RunFile::RunFile;
   void begin(const Loaded& loaded, u64 seed) override {
-    sink().buffer() += "[\n";
+    buffer() += "[\n";
     for (u32 id = 0; id <= sim::scenario::run_options(loaded.scenario, seed).nodes; ++id) {
-      trace::JsonWriter json{sink().buffer()};
+      trace::JsonWriter json{buffer()};
       json.begin_object().member("name", "process_name").member("ph", "M").member("pid", id);
       json.key("args").begin_object().member("name", actor_name(NodeId{id})).end_object();
       json.end_object();
-      sink().buffer() += ",\n";
+      buffer() += ",\n";
     }
   }
   void event(const sim::World& world, const sim::StepRecord& record) override {
@@ -42,7 +42,7 @@ class ChromeFile final : public RunFile {
     }
     places_.resize(record.event.value + 1);
     places_[record.event.value] = {.at = at, .node = record.node};
-    trace::JsonWriter json{sink().buffer()};
+    trace::JsonWriter json{buffer()};
     json.begin_object()
         .member("name", sim::page::event_title(record))
         .member("ph", "X")
@@ -52,14 +52,14 @@ class ChromeFile final : public RunFile {
         .member("tid", 1);
     json.key("args").begin_object().member("text", sim::page::event_text(world, record));
     json.member("event", record.event.value).end_object().end_object();
-    sink().buffer() += ",\n";
-    sink().drain();
+    buffer() += ",\n";
+    drain();
   }
   void finish(const Finished& run) override {
-    trace::JsonWriter json{sink().buffer()};
+    trace::JsonWriter json{buffer()};
     json.begin_object().member("name", verdict_line(run)).member("ph", "i").member("s", "g");
     json.member("ts", static_cast<u64>(run.result.end.value) / 1000).member("pid", 0).end_object();
-    sink().buffer() += "\n]\n";
+    buffer() += "\n]\n";
   }
 
  private:
@@ -68,12 +68,12 @@ class ChromeFile final : public RunFile {
     NodeId node;
   };
   void flow(std::string_view phase, const Place& place, u64 id) {
-    trace::JsonWriter json{sink().buffer()};
+    trace::JsonWriter json{buffer()};
     json.begin_object().member("name", "message").member("cat", "message").member("ph", phase);
     if (phase == "f") json.member("bp", "e");
     json.member("id", id).member("ts", place.at).member("pid", place.node.value);
     json.member("tid", 1).end_object();
-    sink().buffer() += ",\n";
+    buffer() += ",\n";
   }
 
   std::vector<Place> places_;  // by event
@@ -85,7 +85,7 @@ class ShivizFile final : public RunFile {
  public:
   using RunFile::RunFile;
   void begin(const Loaded&, u64) override {
-    sink().buffer() += "(?<event>.*)\\n(?<host>\\S+) (?<clock>{.*})\n\n";
+    buffer() += "(?<event>.*)\\n(?<host>\\S+) (?<clock>{.*})\n\n";
   }
   void event(const sim::World& world, const sim::StepRecord& record) override {
     if (failed()) return;
@@ -106,9 +106,9 @@ class ShivizFile final : public RunFile {
           fmt::format("{}\"{}\":{}", known.empty() ? "" : ", ", actor_name(NodeId{id}), clock[id]);
     }
     const std::string text = sim::page::event_text(world, record);
-    sink().buffer() += fmt::format("{}{}{}\n{} {{{}}}\n", sim::page::event_title(record),
-                                   text.empty() ? "" : ": ", text, actor_name(record.node), known);
-    sink().drain();
+    buffer() += fmt::format("{}{}{}\n{} {{{}}}\n", sim::page::event_title(record),
+                            text.empty() ? "" : ": ", text, actor_name(record.node), known);
+    drain();
   }
 
  private:
@@ -117,14 +117,14 @@ class ShivizFile final : public RunFile {
   std::vector<Clock> at_event_;
 };
 
-/// Messages between nodes, and notes for what else is told. GitHub draws it in an issue.
+/// Messages between nodes, and notes for what else happens. GitHub draws it in an issue.
 class MermaidFile final : public RunFile {
  public:
   using RunFile::RunFile;
   void begin(const Loaded& loaded, u64 seed) override {
-    sink().buffer() += "sequenceDiagram\n";
+    buffer() += "sequenceDiagram\n";
     for (u32 id = 1; id <= sim::scenario::run_options(loaded.scenario, seed).nodes; ++id) {
-      sink().buffer() += fmt::format("  participant n{}\n", id);
+      buffer() += fmt::format("  participant n{}\n", id);
     }
   }
   void event(const sim::World& world, const sim::StepRecord& record) override {
@@ -133,12 +133,12 @@ class MermaidFile final : public RunFile {
     if (const auto* frame = std::get_if<sim::FrameDelivered>(&record.what)) {
       std::string title = sim::page::event_title(record);
       title.resize(title.rfind(" from "));
-      sink().buffer() +=
+      buffer() +=
           fmt::format("  n{}->>n{}: {} {}\n", frame->from.value, record.node.value, title, text);
     } else if (!text.empty()) {
-      sink().buffer() += fmt::format("  Note over n{}: {}\n", record.node.value, text);
+      buffer() += fmt::format("  Note over n{}: {}\n", record.node.value, text);
     }
-    sink().drain();
+    drain();
   }
 
  private:
@@ -162,4 +162,4 @@ std::unique_ptr<RunFile> mermaid_file(const std::string& path) {
   return std::make_unique<MermaidFile>(path);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -1,7 +1,5 @@
 #include "sim/host/run/failed_run.hpp"
 
-#include <fmt/format.h>
-
 #include "sim/base/random.hpp"
 #include "sim/chain/chain_file.hpp"
 #include "sim/host/base/files.hpp"
@@ -10,7 +8,7 @@
 #include "sim/scenario/syntax/plain_json.hpp"
 #include "sim/swarm/swarm.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 namespace {
 
 /// The ending in the last line of `text`, if it has one.
@@ -23,23 +21,20 @@ std::optional<sim::trace_file::Ending> ending_in(std::string_view text) {
 
 OrExit<Loaded> load_recorded(const Target& target, const std::string& file,
                              const sim::trace_file::Identity& identity) {
-  const auto refuse_file = [&](const std::string& why) {
-    return std::unexpected(refuse(fmt::format("{}: {}", file, why)));
-  };
   if (identity.generator < 1 || identity.generator > sim::kGeneratorVersion) {
-    return refuse_file(fmt::format("recorded by generator {}, this build has 1 to {}",
-                                   identity.generator, sim::kGeneratorVersion));
+    return usage_error("{}: recorded by generator {}, this build has 1 to {}", file,
+                       identity.generator, sim::kGeneratorVersion);
   }
   auto loaded = load_text(target, identity.scenario, identity.scenario_text);
   if (!loaded) return loaded;
   // A scenario without a version means the newest one of the build that recorded it.
   loaded->scenario.generator = identity.generator;
   if (loaded->scenario.swarm && !sim::draws(identity.generator, loaded->scenario.mode)) {
-    return refuse_file(fmt::format("generator {} has no mode \"{}\"", identity.generator,
-                                   name_of(loaded->scenario.mode)));
+    return usage_error("{}: generator {} has no mode \"{}\"", file, identity.generator,
+                       name_of(loaded->scenario.mode));
   }
   if (loaded->scenario.hash != identity.scenario_hash) {
-    return refuse_file("the scenario in it does not have the hash that is recorded");
+    return usage_error("{}: the scenario in it does not have the hash that is recorded", file);
   }
   return loaded;
 }
@@ -57,22 +52,16 @@ OrExit<FailedRun> load_failed_run(const Target& target, const std::string& file,
     return std::unexpected(refuse(file + ": neither a scenario, nor a trace, nor a chain file"));
   }
   if (identity && !seed.empty()) {
-    return std::unexpected(refuse(fmt::format(
-        "{}: it was recorded with seed {}; --seed is for scenarios only", file, identity->seed)));
+    return usage_error("{}: it was recorded with seed {}; --seed is for scenarios only", file,
+                       identity->seed);
   }
   const auto ending = identity ? ending_in(*text) : std::nullopt;
   auto loaded =
       identity ? load_recorded(target, file, *identity) : load_text(target, file, *std::move(text));
   if (!loaded) return std::unexpected(loaded.error());
-  FailedRun run{.loaded = *std::move(loaded), .recorded = ending};
-  run.seed = identity ? identity->seed : run.loaded.scenario.seed;
-  if (!seed.empty()) {
-    const auto number = parse_seed(seed);
-    if (!number) return std::unexpected(refuse("--seed: " + number.error()));
-    run.seed = *number;
-  }
-  run.origin = fmt::format("seed {} of {}", run.seed, run.loaded.name);
-  return run;
+  const auto number = seed_option(seed, identity ? identity->seed : loaded->scenario.seed);
+  if (!number) return std::unexpected(number.error());
+  return FailedRun{.loaded = *std::move(loaded), .seed = *number, .recorded = ending};
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

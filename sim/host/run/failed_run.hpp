@@ -7,13 +7,17 @@
 #include "sim/host/run/load_scenario.hpp"
 #include "sim/trace_file/trace_file.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 struct FailedRun {
   Loaded loaded;
   u64 seed = 0;
-  std::string origin = {};                               // "seed 7 of swarm"
   std::optional<sim::trace_file::Ending> recorded = {};  // how the run ended, if the file says so
+
+  /// "seed 7 of swarm"
+  [[nodiscard]] std::string origin() const {
+    return fmt::format("seed {} of {}", seed, loaded.name);
+  }
 };
 
 /// Loads the run that `file` names, or prints what is wrong. `seed` is what the command line says
@@ -25,4 +29,4 @@ OrExit<FailedRun> load_failed_run(const Target& target, const std::string& file,
 OrExit<Loaded> load_recorded(const Target& target, const std::string& file,
                              const sim::trace_file::Identity& identity);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -10,15 +10,15 @@
 
 #include <fmt/format.h>
 
+#include "sim/base/workers.hpp"
 #include "sim/host/base/files.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/host/base/stop_signals.hpp"
-#include "sim/host/run/pack.hpp"
 #include "sim/host/run/run_files.hpp"
+#include "sim/journal/pack.hpp"
 #include "sim/scenario/run/twice.hpp"
-#include "sim/workers/isolated.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 std::string file_name_of(const Loaded& loaded, u64 seed) {
   std::string stem = std::filesystem::path{loaded.name}.stem().string();
@@ -37,7 +37,6 @@ class EndsAfter final : public sim::scenario::Watcher {
  public:
   explicit EndsAfter(u64 events) : left_(events) {}
   void event(const sim::World&, const sim::StepRecord&) override { left_ -= left_ > 0 ? 1 : 0; }
-  void say(const sim::World&, std::string_view) override {}
   [[nodiscard]] bool goes_on() const override { return left_ > 0; }
 
  private:
@@ -51,7 +50,19 @@ u64 events_in(const std::string& trace) {
   return lines > 1 ? static_cast<u64>(lines) - 1 : 1;  // The first line is no event.
 }
 
-bool has_time_left() { return !StopSignals::time_is_up(); }
+/// Runs `seed` in a worker, into the file that `open` creates there. The text of a finished result
+/// is the packed run, or empty if the file could not be written.
+std::optional<sim::SeedResult> rerun_into(const Loaded& loaded, u64 seed,
+                                          const std::function<std::unique_ptr<RunFile>()>& open,
+                                          sim::scenario::Watcher* also = nullptr) {
+  const auto work = [&] {
+    RunFiles files;
+    files.push_back(open());
+    Finished again;
+    return run_into_files(loaded, seed, files, also, again) ? pack(again) : std::string{};
+  };
+  return sim::run_isolated(work, [] { return !StopSignals::time_is_up(); });
+}
 
 /// Gives a file its name if it is `whole`, and else removes it. Returns whether it is there.
 bool publish(const std::string& temporary, const std::string& path, bool whole) {
@@ -65,37 +76,26 @@ bool publish(const std::string& temporary, const std::string& path, bool whole) 
 
 }  // namespace
 
-bool leave_page(const Loaded& loaded, u64 seed, const std::string& path, const Finished& run) {
+bool write_html_report(const Loaded& loaded, u64 seed, const std::string& path,
+                       const Finished& run) {
   const std::string temporary = temporary_name(path);
-  const auto work = [&] {
-    RunFiles files;
-    files.push_back(page_file(temporary, &run));
-    // A run that an assertion ends is shown up to there.
-    std::optional<EndsAfter> end;
-    if (!run.crash.empty()) end.emplace(events_in(run.failure_file));
-    // So is one that a watcher has judged.
-    if (!end && !loaded.scenario.checked) end.emplace(run.result.events);
-    Finished again;
-    const bool written = run_into_files(loaded, seed, files, end ? &*end : nullptr, again);
-    return std::string{written ? "written" : ""};
-  };
-  const auto done = sim::run_isolated(work, has_time_left);
+  // A run that an assertion ends is shown up to there.
+  std::optional<EndsAfter> end;
+  if (!run.crash.empty()) end.emplace(events_in(run.failure_file));
+  // So is one that a watcher has checked.
+  if (!end && !loaded.scenario.checked) end.emplace(run.result.events);
+  const auto open = [&] { return page_file(temporary, &run); };
+  const auto done = rerun_into(loaded, seed, open, end ? &*end : nullptr);
   const bool whole = done && done->status == sim::RunStatus::finished && !done->text.empty();
   return publish(temporary, path, whole);
 }
 
-bool leave_trace(const Loaded& loaded, const std::string& path, Finished& run) {
+bool write_failure_trace(const Loaded& loaded, const std::string& path, Finished& run) {
   const u64 seed = run.result.seed;
   const bool crashed = !run.crash.empty();
   const std::string temporary = temporary_name(path);
-  const auto work = [&] {
-    RunFiles files;
-    files.push_back(trace_file(temporary, crashed ? Flush::each : Flush::when_full));
-    Finished again;
-    const bool written = run_into_files(loaded, seed, files, nullptr, again);
-    return written ? pack(again) : std::string{};
-  };
-  const auto done = sim::run_isolated(work, has_time_left);
+  const auto open = [&] { return trace_file(temporary, crashed ? Flush::each : Flush::when_full); };
+  const auto done = rerun_into(loaded, seed, open);
   const bool finished = done && done->status == sim::RunStatus::finished;
   const auto again =
       finished && !done->text.empty() ? std::optional{unpack<Finished>(done->text)} : std::nullopt;
@@ -108,7 +108,7 @@ bool leave_trace(const Loaded& loaded, const std::string& path, Finished& run) {
   if (!publish(temporary, path, whole)) return false;
   run.failure_file = path;
   const std::string page = std::filesystem::path{path}.replace_extension(".html").string();
-  if (leave_page(loaded, seed, page, run)) run.page = page;
+  if (write_html_report(loaded, seed, page, run)) run.page = page;
   if (again && again->result.digest != run.result.digest &&
       property_of(run) != sim::scenario::kDigestsDiffer) {
     run.difference = sim::scenario::two_digests(run.result, again->result.digest);
@@ -116,11 +116,10 @@ bool leave_trace(const Loaded& loaded, const std::string& path, Finished& run) {
   return true;
 }
 
-void leave_failure_file(const Loaded& loaded, const std::string& directory, Finished& run) {
-  const std::string name = file_name_of(loaded, run.result.seed) + ".trace";
-  std::error_code created;  // if it fails, opening the file says why
-  std::filesystem::create_directories(directory, created);
-  leave_trace(loaded, (std::filesystem::path{directory} / name).string(), run);
+std::filesystem::path path_in(const std::string& directory, const std::string& name) {
+  std::error_code ignored;  // Opening the file reports the error.
+  std::filesystem::create_directories(directory, ignored);
+  return std::filesystem::path{directory} / name;
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

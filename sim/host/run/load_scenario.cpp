@@ -10,7 +10,7 @@
 #include "sim/journal/journal.hpp"
 #include "sim/trace_file/trace_file.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 std::expected<u64, std::string> parse_seed(std::string_view text) {
   const bool is_hex = text.starts_with("0x") || text.starts_with("0X");
   const auto seed = is_hex ? parse_number(text.substr(2), 16) : parse_number(text);
@@ -42,8 +42,14 @@ std::expected<sim::SeedRange, std::string> parse_seeds(std::string_view text) {
   return sim::SeedRange{.first = *first, .last = *last};
 }
 
+OrExit<u64> seed_option(const std::string& text, u64 fallback) {
+  const auto seed = text.empty() ? fallback : parse_seed(text);
+  if (!seed) return usage_error("--seed: {}", seed.error());
+  return *seed;
+}
+
 OrExit<Loaded> load_text(const Target& target, const std::string& name, std::string text) {
-  auto scenario = sim::scenario::parse(text, *target.service, target.protocol);
+  auto scenario = sim::scenario::parse(text, *target.service, target.user_code);
   if (!scenario) return std::unexpected(refuse(sim::scenario::describe(name, scenario.error())));
   return Loaded{
       .name = name, .text = std::move(text), .scenario = *std::move(scenario), .target = target};
@@ -57,9 +63,8 @@ OrExit<Loaded> load_scenario(const Target& target, const std::string& file) {
   if (sim::trace_file::parse_header(first)) what = "a trace";
   if (text->starts_with(sim::journal::kMark)) what = "the journal of a server";
   if (!what.empty()) {
-    return std::unexpected(
-        refuse(fmt::format("{}: {}, not a scenario: {} sim replay {} runs it again", file, what,
-                           program_name(), shell_word(file))));
+    return usage_error("{}: {}, not a scenario: {} sim replay {} runs it again", file, what,
+                       program_name(), shell_word(file));
   }
   return load_text(target, file, *std::move(text));
 }
@@ -83,4 +88,4 @@ void set_number(sim::scenario::Value& file, const std::string& key, u64 number) 
   file.items[static_cast<std::size_t>(at)].integer = static_cast<i64>(number);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -6,21 +6,21 @@
 #include <string_view>
 
 #include "core/base/types.hpp"
+#include "sim/base/workers.hpp"
+#include "sim/host/base/output.hpp"
 #include "sim/host/base/target.hpp"
 #include "sim/scenario/scenario.hpp"
-#include "sim/workers/runner.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
-/// Reads "7" or "0x2a". The error is a sentence.
+/// Reads "7" or "0x2a". The error is a message.
 std::expected<u64, std::string> parse_seed(std::string_view text);
-/// Reads "1..50", or one seed as a range of one. The error is a sentence.
+/// Reads "1..50", or one seed as a range of one. The error is a message.
 std::expected<sim::SeedRange, std::string> parse_seeds(std::string_view text);
 inline u64 size_of(const sim::SeedRange& seeds) { return seeds.last - seeds.first + 1; }
 
-/// A value, or the exit code for a problem that has been printed.
-template <class T>
-using OrExit = std::expected<T, Exit>;
+/// The value of --seed, or `fallback` if it is empty.
+OrExit<u64> seed_option(const std::string& text, u64 fallback);
 
 /// A scenario, with the file that it came from.
 struct Loaded {
@@ -39,4 +39,4 @@ Loaded swarm_scenario(const Target& target, sim::Mode mode, u32 generator);
 /// Sets or adds an integer member of a scenario file.
 void set_number(sim::scenario::Value& file, const std::string& key, u64 number);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -6,12 +6,12 @@
 #include "sim/host/run/run_files.hpp"
 #include "sim/page/columns.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 namespace {
 
-class PageFile final : public RunFile {
+class HtmlReportFile final : public RunFile {
  public:
-  PageFile(const std::string& path, const Finished* outcome, std::string lesson)
+  HtmlReportFile(const std::string& path, const Finished* outcome, std::string lesson)
       : RunFile(path), outcome_(outcome), lesson_(std::move(lesson)) {}
   void begin(const Loaded& loaded, u64 seed) override {
     loaded_ = &loaded;
@@ -25,20 +25,20 @@ class PageFile final : public RunFile {
   void ended(const sim::World& world) override { columns_->ended(world); }
   void failed_in_trial(const sim::World* copy) override { columns_->failed_in_trial(copy); }
   void finish(const Finished& run) override {
-    // Equal runs have equal pages, wherever and however fast they ran.
-    Finished told = outcome_ == nullptr ? run : *outcome_;
-    told.wall_ns = 0;
-    told.failure_file.clear();
+    // Equal runs have equal reports, wherever and however fast they ran.
+    Finished shown = outcome_ == nullptr ? run : *outcome_;
+    shown.wall_ns = 0;
+    shown.failure_file.clear();
     std::string about;
     trace::JsonWriter json{about};
     json.begin_object()
         .member("story", loaded_->scenario.story)
         .key("run")
-        .raw(json_object(*loaded_, told));
+        .raw(json_object(*loaded_, shown));
     if (!lesson_.empty()) json.key("lesson").raw(lesson_);
     json.end_object();
     const auto members = std::string_view{about}.substr(1, about.size() - 2);
-    sink().buffer() += page_with(columns_->finish(members));
+    buffer() += page_with(columns_->finish(members));
   }
 
  private:
@@ -52,7 +52,7 @@ class PageFile final : public RunFile {
 
 std::unique_ptr<RunFile> page_file(const std::string& path, const Finished* outcome,
                                    std::string lesson) {
-  return std::make_unique<PageFile>(path, outcome, std::move(lesson));
+  return std::make_unique<HtmlReportFile>(path, outcome, std::move(lesson));
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

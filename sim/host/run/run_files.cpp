@@ -5,9 +5,6 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <system_error>
-
-#include <fmt/format.h>
 
 #include "sim/history/history_text.hpp"
 #include "sim/host/base/files.hpp"
@@ -16,7 +13,7 @@
 #include "sim/trace_file/tla.hpp"
 #include "sim/trace_file/trace_file.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 namespace {
 
 constexpr std::size_t kDrainBytes = 256UL << 10;
@@ -27,11 +24,11 @@ class FramedFile : public RunFile {
  public:
   FramedFile(const std::string& path, std::string_view schema) : RunFile(path), schema_(schema) {}
   void begin(const Loaded& loaded, u64 seed) override {
-    sim::trace_file::append_header(sink().buffer(), identity_of(loaded, seed),
+    sim::trace_file::append_header(buffer(), identity_of(loaded, seed),
                                    sim::scenario::run_options(loaded.scenario, seed), schema_);
   }
   void finish(const Finished& run) override {
-    sim::trace_file::append_ending(sink().buffer(), ending_of(run));
+    sim::trace_file::append_ending(buffer(), ending_of(run));
   }
 
  private:
@@ -40,16 +37,13 @@ class FramedFile : public RunFile {
 
 class TraceFile final : public FramedFile {
  public:
-  TraceFile(const std::string& path, Flush flush)
-      : FramedFile(path, sim::trace_file::kSchema), flush_(flush) {}
+  TraceFile(const std::string& path, Flush when)
+      : FramedFile(path, sim::trace_file::kSchema), flush_(when) {}
   void event(const sim::World& world, const sim::StepRecord& record) override {
     if (failed()) return;
-    sim::trace_file::append_event(sink().buffer(), record, world.digest());
-    if (flush_ == Flush::each) {
-      sink().flush();
-    } else {
-      sink().drain();
-    }
+    sim::trace_file::append_event(buffer(), record, world.digest());
+    if (flush_ == Flush::each) flush();
+    drain();
   }
 
  private:
@@ -59,12 +53,12 @@ class TraceFile final : public FramedFile {
 class ChainFile final : public FramedFile {
  public:
   ChainFile(const std::string& path, std::optional<sim::chain::Window> window)
-      : FramedFile(path, sim::chain::kSchema), writer_(sink().buffer(), window) {}
+      : FramedFile(path, sim::chain::kSchema), writer_(buffer(), window) {}
   /// Each line is in the file at once: a run that ends in an assertion leaves those before it.
   void event(const sim::World& world, const sim::StepRecord& record) override {
     if (failed()) return;
     writer_.event(world, record);
-    sink().flush();
+    flush();
   }
   void ended(const sim::World& world) override { writer_.ended(world); }
 
@@ -76,13 +70,13 @@ class TlaFile final : public RunFile {
  public:
   using RunFile::RunFile;
   void begin(const Loaded& loaded, u64 seed) override {
-    writer_.emplace(sink().buffer(), identity_of(loaded, seed),
+    writer_.emplace(buffer(), identity_of(loaded, seed),
                     sim::scenario::run_options(loaded.scenario, seed).nodes);
   }
   void event(const sim::World& world, const sim::StepRecord& record) override {
     if (failed() || !record.stepped) return;
     writer_->observe(world.view(record), record.cause.value);
-    sink().drain();
+    drain();
   }
 
  private:
@@ -92,10 +86,9 @@ class TlaFile final : public RunFile {
 class HistoryFile final : public RunFile {
  public:
   using RunFile::RunFile;
-  void begin(const Loaded&, u64) override {}
   void ended(const sim::World& world) override {
-    // NDJSON is the one form that has a word for every command.
-    sink().buffer() += *sim::write_history(world.history(), sim::HistoryForm::ndjson);
+    // NDJSON is the one format that has a word for every command.
+    buffer() += *sim::write_history(world.history(), sim::HistoryForm::ndjson);
   }
 };
 
@@ -128,29 +121,28 @@ class Watchers final : public sim::scenario::Watcher {
 
 }  // namespace
 
-FileSink::FileSink(const std::string& path)
-    : descriptor_(::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666)) {
-  if (descriptor_ < 0) error_ = errno;
-}
+RunFile::RunFile(const std::string& path)
+    : path_(path),
+      descriptor_(::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666)),
+      error_(descriptor_ < 0 ? errno : 0) {}
 
-FileSink::~FileSink() {
+RunFile::~RunFile() {
   if (descriptor_ >= 0) ::close(descriptor_);
 }
 
-void FileSink::drain() {
+void RunFile::drain() {
   if (buffer_.size() >= kDrainBytes) flush();
 }
 
-void FileSink::flush() {
+void RunFile::flush() {
   if (error_ == 0) error_ = write_all(descriptor_, buffer_);
   buffer_.clear();
 }
 
 bool RunFile::close() {
-  sink_.flush();
-  if (!failed()) return true;
-  complain(fmt::format("{}: {}", path_, std::generic_category().message(sink_.error())));
-  return false;
+  flush();
+  if (failed()) complain(io_problem(path_, error_).message);
+  return !failed();
 }
 
 std::unique_ptr<RunFile> trace_file(const std::string& path, Flush flush) {
@@ -188,4 +180,4 @@ bool run_into_files(const Loaded& loaded, u64 seed, const RunFiles& files,
   return written;
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

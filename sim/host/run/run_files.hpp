@@ -1,4 +1,4 @@
-// Files that a run writes while it goes on: a trace, a chain file, the actions of Raft's
+// Files that a run writes while it executes: a trace, a chain file, the actions of Raft's
 // specification, the clients' history. One run can write any number of them.
 #pragma once
 
@@ -11,52 +11,37 @@
 #include "sim/host/run/run_report.hpp"
 #include "sim/scenario/run/run.hpp"
 
-namespace snowflk::tools {
-
-/// A file that is written through a buffer, and whose first error is kept.
-class FileSink {
- public:
-  /// Creates the file, or empties it. error() tells if that failed.
-  explicit FileSink(const std::string& path);
-  FileSink(const FileSink&) = delete;
-  FileSink& operator=(const FileSink&) = delete;
-  ~FileSink();
-  [[nodiscard]] std::string& buffer() { return buffer_; }
-  /// Writes the buffer out if it is large.
-  void drain();
-  /// Writes the whole buffer out.
-  void flush();
-  /// The errno of the first failure; 0 if there was none.
-  [[nodiscard]] int error() const { return error_; }
-
- private:
-  int descriptor_ = -1;
-  int error_ = 0;
-  std::string buffer_;
-};
+namespace snowflk::host {
 
 /// Watches a run and writes one file.
 class RunFile : public sim::scenario::Watcher {
  public:
-  explicit RunFile(const std::string& path) : path_(path), sink_(path) {}
+  /// Creates the file, or empties it.
+  explicit RunFile(const std::string& path);
+  RunFile(const RunFile&) = delete;
+  RunFile& operator=(const RunFile&) = delete;
+  ~RunFile() override;
 
   /// Before the first event of this run.
-  virtual void begin(const Loaded& loaded, u64 seed) = 0;
+  virtual void begin(const Loaded& /*loaded*/, u64 /*seed*/) {}
   /// After the run, with its verdict.
   virtual void finish(const Finished& /*run*/) {}
-  void event(const sim::World&, const sim::StepRecord&) override {}
-  void say(const sim::World&, std::string_view) override {}
 
   /// Writes what is left in the buffer. Returns false, after printing why, if any write failed.
   bool close();
-  [[nodiscard]] bool failed() const { return sink_.error() != 0; }
+  [[nodiscard]] bool failed() const { return error_ != 0; }
 
  protected:
-  FileSink& sink() { return sink_; }
+  std::string& buffer() { return buffer_; }
+  /// Writes the buffer out if it is large.
+  void drain();
+  void flush();
 
  private:
   std::string path_;
-  FileSink sink_;
+  int descriptor_;
+  int error_;  // the errno of the first failure, or 0
+  std::string buffer_;
 };
 
 /// When the lines of a trace reach the file. `each`: before the next event, so that a run that ends
@@ -71,7 +56,7 @@ std::unique_ptr<RunFile> chain_file(const std::string& path,
                                     std::optional<sim::chain::Window> window = {});
 /// The actions of Raft's specification, for TLC.
 std::unique_ptr<RunFile> tla_file(const std::string& path);
-/// A page that shows the run: tools/viewer. It tells how `outcome` ended, if that is given.
+/// An HTML report that shows the run: tools/viewer. It shows how `outcome` ended, if that is given.
 /// `lesson`: for a gallery, a JSON object with the page's title and links.
 std::unique_ptr<RunFile> page_file(const std::string& path, const Finished* outcome = nullptr,
                                    std::string lesson = {});
@@ -90,4 +75,4 @@ using RunFiles = std::vector<std::unique_ptr<RunFile>>;
 bool run_into_files(const Loaded& loaded, u64 seed, const RunFiles& files,
                     sim::scenario::Watcher* also, Finished& run);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

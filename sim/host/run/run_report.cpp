@@ -10,11 +10,11 @@
 #include "sim/base/user/node_failure.hpp"
 #include "sim/host/base/build_id.hpp"
 #include "sim/host/base/output.hpp"
-#include "sim/host/base/program_id.hpp"
+#include "sim/host/base/target.hpp"
 #include "sim/host/run/scope.hpp"
 #include "sim/scenario/run/twice.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 namespace {
 
 std::string virtual_seconds(sim::VirtualTime end) {
@@ -33,18 +33,22 @@ void write_faults(const Loaded& loaded, const Finished& run, trace::JsonWriter& 
   json.key("drawn").begin_object().members(options.faults).end_object();
   json.key("workload").begin_object().members(options.workload).end_object();
   json.key("node").begin_object().members(options.node).end_object();
-  json.key("came").begin_object().members(run.result.faults).end_object();
+  json.key("came").begin_object();
+  for (std::size_t at = 0; at < run.result.faults.size(); ++at) {
+    json.member(sim::scenario::fired_name(at), run.result.faults[at]);
+  }
+  json.end_object();
   json.end_object();
 }
 
 std::string notes_of(const Loaded& loaded, const Finished& run) {
   const auto& violation = run.difference ? run.difference : run.result.violation;
-  return violation ? loaded.target.notes_on(*violation) : "";
+  return violation ? loaded.target.system().notes_on(*violation) : "";
 }
 
 /// Adds a 0 for each declared state that was never reached.
 sim::StateCounts with_declared(const Target& target, sim::StateCounts reached) {
-  if (const auto* states = target.declared_states()) {
+  if (const auto* states = target.system().declared_states(target.user_code)) {
     for (const std::string& name : *states) reached.try_emplace(name, 0);
   }
   return reached;
@@ -70,7 +74,7 @@ std::string sim_command_line(const Target& target, std::string_view words) {
 }
 
 void write_reached(const Target& target, const sim::StateCounts& reached, trace::JsonWriter& json) {
-  if (target.declared_states() == nullptr) return;
+  if (target.system().declared_states(target.user_code) == nullptr) return;
   json.key("reached").begin_array();
   for (const auto& [name, count] : with_declared(target, reached)) {
     json.begin_object().member("name", name).member("count", count).end_object();
@@ -109,6 +113,17 @@ std::string property_of(const Finished& run) {
   return run.result.violation ? run.result.violation->property : std::string{};
 }
 
+std::string signature_of(const Finished& run) {
+  std::string signature = fmt::format("{}/{}", verdict_of(run), property_of(run));
+  const auto& violation = run.result.violation;
+  if (violation && !violation->rule.empty()) signature += "/" + violation->rule;
+  return run.crash.empty() ? signature : fmt::format("{}: {}", signature, run.crash);
+}
+
+bool hangs(const Finished& run) {
+  return run.result.violation && run.result.violation->rule == sim::kHangs;
+}
+
 sim::Outcomes outcomes_of(const Loaded& loaded, const Finished& run) {
   return sim::outcomes_of(run.result.judged,
                           sim::scenario::run_options(loaded.scenario, run.result.seed),
@@ -144,8 +159,8 @@ std::string repeat_command(const Loaded& loaded, u64 seed) {
 std::string repeat_command(const Loaded& loaded, const Finished& run) {
   if (!run.repeated_by.empty()) return run.repeated_by;
   const u64 seed = run.result.seed;
-  if (!run.difference) return repeat_command(loaded, seed);
   std::string command = repeat_command(loaded, seed);
+  if (!run.difference) return command;
   if (loaded.name != "swarm") {
     command = sim_command_line(
         loaded.target, fmt::format("run {0} --seeds {1}..{1}{2}", shell_word(loaded.name), seed,
@@ -184,10 +199,9 @@ std::string faults_line(const Loaded& loaded, const Finished& run) {
 namespace {
 
 /// The command that finds where two runs of this seed begin to differ. A random world has no file
-/// unless the failure left one; then there is no command. Nor is there one for a user's Raft:
-/// each run of that command has a new process, so rand() would give the same numbers.
+/// unless the failure left one; then there is no command. Nor is there one if it is unreliable.
 std::string bisect_command(const Loaded& loaded, const Finished& run) {
-  if (!loaded.target.provides(Needs::our_raft)) return {};
+  if (!loaded.target.system().bisect_caveat().empty()) return {};
   if (!run.failure_file.empty()) {
     return fmt::format("{} sim bisect {}", program_name(), shell_word(run.failure_file));
   }
@@ -209,8 +223,7 @@ std::string failure_lines(const Loaded& loaded, const Finished& run) {
     const std::string file = shell_word(run.failure_file);
     lines += fmt::format("its trace: {} ({})\n", run.failure_file,
                          sim_command_line(loaded.target, "replay " + file));
-    const bool hangs = run.result.violation && run.result.violation->rule == sim::kHangs;
-    if (!hangs) lines += shrink_line(loaded.target, property_of(run), run.failure_file);
+    if (!hangs(run)) lines += shrink_line(loaded.target, property_of(run), run.failure_file);
   }
   if (!run.page.empty()) lines += fmt::format("to look at it: open {}\n", shell_word(run.page));
   if (const std::string command = bisect_command(loaded, run);
@@ -218,6 +231,10 @@ std::string failure_lines(const Loaded& loaded, const Finished& run) {
     lines += fmt::format("the first event and field that differ: {}\n", command);
   }
   return lines + fmt::format("to repeat it: {}\n", repeat_command(loaded, run));
+}
+
+std::string result_lines(const Loaded& loaded, const Finished& run, bool json) {
+  return (json ? json_object(loaded, run) : failure_lines(loaded, run) + verdict_line(run)) + '\n';
 }
 
 std::string json_object(const Loaded& loaded, const Finished& run) {
@@ -243,6 +260,7 @@ std::string json_object(const Loaded& loaded, const Finished& run) {
       .member("failure_file", run.failure_file)
       .member("page", run.page)
       .member("repro", repeat_command(loaded, run));
+  // Depends on the kind of node: the released format has these keys only for a user's nodes.
   if (!loaded.target.provides(Needs::our_raft)) {
     json.member("notes", notes_of(loaded, run)).member("waived", run.result.waived);
   }
@@ -275,4 +293,4 @@ sim::trace_file::Ending ending_of(const Finished& run) {
                                  .digest = sim::trace_file::print(run.result.digest)};
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

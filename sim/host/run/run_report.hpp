@@ -14,7 +14,7 @@
 #include "sim/scenario/run/run.hpp"
 #include "sim/trace_file/trace_file.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 struct Finished {
   sim::scenario::RunResult result;
@@ -25,7 +25,7 @@ struct Finished {
   std::string crash;                         // the assertion or signal that ended the run
   std::optional<sim::scenario::LedgerCounts> ledger;  // if one was asked for
   std::string failure_file;                           // the trace of a failure, if one was written
-  std::string page;                                   // and its page
+  std::string page;                                   // and its HTML report
   std::string repeated_by;  // a command; empty: the run has a scenario and a seed
   SNOWFLK_STATE(result, wall_ns, twice, difference, usual_causes, crash, ledger, failure_file, page,
                 repeated_by);
@@ -37,6 +37,10 @@ Exit exit_of(const Finished& run);
 /// The name of the property that does not hold; empty on a pass.
 std::string property_of(const Finished& run);
 std::string sentence_of(const Finished& run);
+/// Equal for failures of one kind: the same property and rule, or the same assertion.
+std::string signature_of(const Finished& run);
+/// Whether a call of the user's code did not return.
+bool hangs(const Finished& run);
 sim::Outcomes outcomes_of(const Loaded& loaded, const Finished& run);
 
 /// `word` as a shell reads it, in quotes if need be.
@@ -56,6 +60,8 @@ std::string verdict_line(const Finished& run);
 std::string faults_line(const Loaded& loaded, const Finished& run);
 /// The lines before the verdict line of a run that failed, each with its end.
 std::string failure_lines(const Loaded& loaded, const Finished& run);
+/// failure_lines() and the verdict line, or the JSON object, with a final line break.
+std::string result_lines(const Loaded& loaded, const Finished& run, bool json);
 std::string json_object(const Loaded& loaded, const Finished& run);
 
 sim::trace_file::Identity identity_of(const Loaded& loaded, u64 seed);
@@ -65,4 +71,4 @@ sim::trace_file::Ending ending_of(const Finished& run);
 void write_reached(const Target& target, const sim::StateCounts& reached, trace::JsonWriter& json);
 std::string reached_lines(const Target& target, const sim::StateCounts& reached);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -7,7 +7,7 @@
 #include "sim/host/base/fatal_call.hpp"
 #include "sim/host/base/user_code.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 Finished run_timed(const Loaded& loaded, u64 seed, sim::scenario::Watcher* watcher,
                    const sim::scenario::RunManner& manner) {
@@ -18,9 +18,7 @@ Finished run_timed(const Loaded& loaded, u64 seed, sim::scenario::Watcher* watch
   finished.result = sim::scenario::run(loaded.scenario, seed, watcher, manner);
   finished.wall_ns =
       static_cast<u64>((std::chrono::steady_clock::now() - begin) / std::chrono::nanoseconds{1});
-  if (!loaded.target.provides(Needs::our_raft)) {
-    finished.usual_causes = std::string{". "} + sim::kUsualCauses;
-  }
+  finished.usual_causes = loaded.target.system().nondeterminism_hint();
   return finished;
 }
 
@@ -29,9 +27,9 @@ Finished run_shown(const Loaded& loaded, u64 seed, sim::scenario::Watcher* watch
   return run_timed(loaded, seed, watcher);
 }
 
-RunSeed seed_runner(const Loaded& loaded, bool with_ledger) {
-  return [&loaded, with_ledger](u64 seed, const sim::scenario::RunManner& manner) {
-    if (!with_ledger) return run_timed(loaded, seed, nullptr, manner);
+RunSeed seed_runner(const Loaded& loaded, bool with_fault_coverage) {
+  return [&loaded, with_fault_coverage](u64 seed, const sim::scenario::RunManner& manner) {
+    if (!with_fault_coverage) return run_timed(loaded, seed, nullptr, manner);
     sim::scenario::Ledger ledger;
     Finished run = run_timed(loaded, seed, &ledger, manner);
     run.ledger = ledger.counts();
@@ -47,4 +45,4 @@ bool is_undecided(const Finished& run) {
   return exit_of(run) == Exit::pass && run.result.search_was_cut;
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -8,13 +8,13 @@
 #include "sim/scenario/file/write.hpp"
 #include "sim/scenario/syntax/plain_json.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 namespace {
 
 std::string scope_text(const sim::Scope& scope, const char* nodes, const char* stage,
                        const char* waived) {
   std::string text;
-  if (limits_size(scope)) text += fmt::format("{}{}..{}", nodes, scope.nodes_min, scope.nodes_max);
+  if (scope.limits_size()) text += fmt::format("{}{}..{}", nodes, scope.nodes_min, scope.nodes_max);
   if (scope.stage != sim::Stage::everything) {
     text.append(stage) += sim::kStageWords[static_cast<std::size_t>(scope.stage)];
   }
@@ -27,20 +27,19 @@ std::string scope_text(const sim::Scope& scope, const char* nodes, const char* s
 OrExit<Loaded> with_scope(OrExit<Loaded> loaded, const sim::Scope& scope) {
   if (!loaded) return loaded;
   const sim::scenario::Scenario& scenario = loaded->scenario;
-  const std::string why = loaded->target.scope_error(scope, scenario.mode == sim::Mode::protocol);
+  const std::string why = scenario.system().unsupported_scope(scope);
   if (!why.empty()) return std::unexpected(refuse(why));
   if ((!scenario.swarm || scenario.file.find("nodes") != nullptr) &&
       !scope.has_size(scenario.nodes)) {
-    return std::unexpected(
-        refuse(fmt::format("--nodes: {} has {} nodes", loaded->name, scenario.nodes)));
+    return usage_error("--nodes: {} has {} nodes", loaded->name, scenario.nodes);
   }
   std::string added;
   for (const auto& [key, value] : sim::scenario::scope_members(scope, scenario.user_code)) {
     const sim::scenario::Value* own = scenario.file.find(key);
     if (value.empty() || (own != nullptr && (key == "program" || json_of(*own) == value))) continue;
     if (own != nullptr) {
-      return std::unexpected(refuse(
-          fmt::format(R"({} has "{}": {}, so change it there)", loaded->name, key, json_of(*own))));
+      return usage_error(R"({} has "{}": {}, so change it there)", loaded->name, key,
+                         json_of(*own));
     }
     added += fmt::format(R"(, "{}": {})", key, value);
   }
@@ -57,4 +56,4 @@ std::string scope_summary(const sim::Scope& scope) {
   return scope_text(scope, " nodes=", " stage=", " waived=");
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -4,7 +4,7 @@
 
 #include "sim/host/run/load_scenario.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 /// The scenario with `scope`, and with the name of the program under test. Prints what is wrong.
 OrExit<Loaded> with_scope(OrExit<Loaded> loaded, const sim::Scope& scope);
@@ -14,4 +14,4 @@ std::string scope_words(const sim::Scope& scope);
 /// The same for a summary: " stage=crashes waived=vote_once".
 std::string scope_summary(const sim::Scope& scope);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -2,16 +2,19 @@
 
 #include <time.h>
 
+#include <filesystem>
+
 #include <fmt/format.h>
 
 #include "sim/base/user/node_failure.hpp"
 #include "sim/host/base/user_code.hpp"
-#include "sim/host/run/pack.hpp"
+#include "sim/host/run/failure_file.hpp"
 #include "sim/host/search/progress.hpp"
+#include "sim/journal/pack.hpp"
 #include "sim/scenario/run/twice.hpp"
 #include "sim/scenario/syntax/quantity.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 namespace {
 
@@ -31,8 +34,7 @@ OrExit<Budget> parse_budget(const std::string& text, std::string_view example) {
   if (text.empty()) return std::nullopt;
   const auto budget = sim::scenario::parse_duration(text);
   if (budget) return std::chrono::nanoseconds{budget->value};
-  return std::unexpected(
-      refuse(fmt::format("--budget: expected a duration such as {}, found \"{}\"", example, text)));
+  return usage_error("--budget: expected a duration such as {}, found \"{}\"", example, text);
 }
 
 u64 cpu_time_ns() {
@@ -46,8 +48,8 @@ bool is_run_twice(u64 seed, u32 twice_ppm) {
   return (seed % kMillion) * twice_ppm % kMillion + twice_ppm >= kMillion;
 }
 
-SearchDriver::SearchDriver(const SearchPolicy& policy, const SearchLimits& limits)
-    : policy_(policy), limits_(limits) {
+SearchDriver::SearchDriver(const SearchPolicy& policy, const SearchOptions& options)
+    : policy_(policy), options_(options) {
   if (policy.interactive) signals_.emplace();
 }
 
@@ -76,7 +78,7 @@ bool SearchDriver::run_batch(sim::SeedRange items, const std::function<std::stri
     if (policy_.interactive) status_.show([text = status()] { return text; });
     return more = !interrupted() && (policy_.cpu_budget || !is_budget_spent());
   };
-  const u64 jobs = std::clamp<u64>(limits_.jobs, 1, size_of(items));
+  const u64 jobs = std::clamp<u64>(options_.jobs, 1, size_of(items));
   if (sim::run_seeds(items, static_cast<u32>(jobs), timed_work, emit, poll)) return more;
   failed_to_start_ = true;
   if (!policy_.start_error.empty()) complain(policy_.start_error);
@@ -85,6 +87,14 @@ bool SearchDriver::run_batch(sim::SeedRange items, const std::function<std::stri
 
 void SearchDriver::run_seeds(sim::SeedRange seeds, u32 twice_ppm, const RunSeed& run_seed,
                              const std::function<bool(Finished&)>& take) {
+  seeds = seeds_of(seeds, options_.shard).value();
+  summary_.not_run = size_of(seeds) - summary_.runs();
+  seeds.first += summary_.runs();
+  const auto has_enough_failures = [&] {
+    return options_.failures_max != 0 && summary_.failed >= options_.failures_max;
+  };
+  if (summary_.not_run == 0 || has_enough_failures()) return;
+
   const auto work = [&](u64 seed) {
     if (!is_run_twice(seed, twice_ppm)) return pack(run_seed(seed, {}));
     Finished run = run_seed(seed, sim::scenario::kFirstOfTwo);
@@ -98,7 +108,7 @@ void SearchDriver::run_seeds(sim::SeedRange seeds, u32 twice_ppm, const RunSeed&
     const bool more = take(run);
     record(run);
     // After a hang, every further seed may take as long.
-    return more && (!run.result.violation || run.result.violation->rule != sim::kHangs);
+    return more && !has_enough_failures() && !hangs(run);
   };
   const auto status = [&, resumed = summary_.runs()] {
     return progress_text({.seeds = resumed + size_of(seeds),
@@ -118,6 +128,7 @@ void SearchDriver::record(Exit verdict) {
 
 void SearchDriver::record(const Finished& run) {
   record(exit_of(run));
+  summary_.not_run -= 1;
   summary_.events += run.result.events;
   if (exit_of(run) == Exit::pass) sim::add_answers(run.result.answers, summary_.answers);
   if (is_excused(run)) summary_.excused += 1;
@@ -126,9 +137,38 @@ void SearchDriver::record(const Finished& run) {
   if (run.twice) summary_.twice += 1;
 }
 
-bool SearchDriver::wants_trace(const Finished& run, u64 earlier) const {
-  if (exit_of(run) == Exit::pass || exit_of(run) == Exit::usage) return false;
-  return earlier < policy_.traces_max && (policy_.traces_crashes || run.crash.empty());
+std::string SearchDriver::failure_path(const std::string& name) const {
+  const auto path = path_in(options_.failures, name);
+  return policy_.normalizes_paths ? path.lexically_normal() : path;
+}
+
+std::expected<std::string, FileProblem> SearchDriver::save_failure(const std::string& name,
+                                                                   std::string_view text) const {
+  std::string path = failure_path(name);
+  if (const auto problem = write_file(path, text)) return std::unexpected(*problem);
+  return path;
+}
+
+void SearchDriver::save_trace(const Loaded& loaded, Finished& run) {
+  if (!saves_failures() || exit_of(run) == Exit::pass || exit_of(run) == Exit::usage) return;
+  const u64 earlier = policy_.traces_by_kind ? summary_.traces[signature_of(run)] : summary_.failed;
+  if (earlier >= policy_.traces_max || (!policy_.traces_crashes && !run.crash.empty())) return;
+  const u64 seed = run.result.seed;
+  const auto stem =
+      policy_.traces_by_kind ? fmt::format("fail-{}", seed) : file_name_of(loaded, seed);
+  if (write_failure_trace(loaded, failure_path(stem + ".trace"), run)) {
+    summary_.traces[signature_of(run)] += 1;
+  }
+}
+
+void SearchDriver::print_text(std::string_view text) {
+  if (!options_.json) out_.write(text);
+  out_.flush();
+}
+
+Exit SearchDriver::finish(const Summary& line, bool complete) {
+  if (!options_.json || policy_.json_summary) out_.line(line.line(options_.json));
+  return out_.finish(exit_code(complete));
 }
 
 std::chrono::nanoseconds SearchDriver::elapsed() const {
@@ -138,7 +178,7 @@ std::chrono::nanoseconds SearchDriver::elapsed() const {
 
 bool SearchDriver::is_budget_spent() const {
   const auto spent = policy_.cpu_budget ? std::chrono::nanoseconds{summary_.cpu_ns} : elapsed();
-  return limits_.budget && spent >= *limits_.budget;
+  return options_.budget && spent >= *options_.budget;
 }
 
 Exit SearchDriver::exit_code(bool complete) const {
@@ -150,13 +190,9 @@ Exit SearchDriver::exit_code(bool complete) const {
 }
 
 std::optional<Finished> run_in_worker(const Loaded& loaded, u64 seed) {
-  std::optional<Finished> result;
-  SearchDriver{kLibraryPolicy}.run_seeds({seed, seed}, 0, seed_runner(loaded, false),
-                                         [&](const Finished& run) {
-                                           result = run;
-                                           return true;
-                                         });
-  return result;
+  const auto result = sim::run_isolated([&] { return pack(run_timed(loaded, seed, nullptr)); });
+  if (!result) return std::nullopt;
+  return finished_of({seed, result->status, result->text});
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -1,18 +1,23 @@
 // The search driver. Swarm, campaign, hunt, explore and simulate<T> decide what to run; the driver
-// owns the workers, the budget, signals, progress, the totals and the exit code.
+// owns the workers, the budget, the shard, signals, progress, failure files, the summary and the
+// exit code.
 #pragma once
 
 #include <chrono>
 #include <functional>
+#include <map>
 #include <optional>
 
+#include "sim/host/base/files.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/host/base/status_line.hpp"
 #include "sim/host/base/stop_signals.hpp"
+#include "sim/host/base/summary.hpp"
 #include "sim/host/run/run_seed.hpp"
 #include "sim/host/search/policy.hpp"
+#include "sim/host/search/shard.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 /// Nothing: no limit.
 using Budget = std::optional<std::chrono::nanoseconds>;
@@ -22,9 +27,13 @@ OrExit<Budget> parse_budget(const std::string& text, std::string_view example = 
 /// The CPU time of this process so far, summed over its threads.
 u64 cpu_time_ns();
 
-struct SearchLimits {
+struct SearchOptions {
   u32 jobs = 1;
   Budget budget{};
+  Shard shard{};
+  u64 failures_max = 0;    // run_seeds() stops after this many; 0: no limit
+  std::string failures{};  // the directory for failure files
+  bool json = false;
 };
 
 struct SearchSummary {
@@ -39,6 +48,8 @@ struct SearchSummary {
   u64 waived = 0;     // runs that violated a waived property
   u64 twice = 0;      // runs that were repeated and compared
   u64 events = 0;
+  u64 not_run = 0;                          // seeds of this shard
+  std::map<std::string, u64> traces{};      // that were written, by signature_of()
   std::vector<sim::AnswerCount> answers{};  // of the runs that passed
 
   [[nodiscard]] u64 runs() const { return passed + failed; }
@@ -56,7 +67,7 @@ class SearchDriver {
   /// Returns the progress line. It is called a few times a second, even without a terminal.
   using Status = std::function<std::string()>;
 
-  explicit SearchDriver(const SearchPolicy& policy, const SearchLimits& limits = {});
+  explicit SearchDriver(const SearchPolicy& policy, const SearchOptions& options = {});
 
   /// Continues the totals of an earlier process.
   void resume(const SearchSummary& earlier) { summary_ = earlier; }
@@ -68,35 +79,53 @@ class SearchDriver {
   /// Counts the verdict of an item of a batch.
   void record(Exit verdict);
 
-  /// A batch of seeds, whose results are recorded after `take` has seen them.
+  /// The seed for this shard of a search that draws its own runs.
+  [[nodiscard]] u64 shard_seed(u64 seed) const {
+    return seed * options_.shard.count + options_.shard.index;
+  }
+
+  /// Runs this shard's part of `seeds`, except those that an earlier process has run. A result is
+  /// recorded after `take` has seen it. REQUIRES: there are no fewer seeds than shards.
   ///
   /// Some seeds run twice. The second run periodically continues from a copy of its world, and must
   /// end with the same digest and state as the first.
   void run_seeds(sim::SeedRange seeds, u32 twice_ppm, const RunSeed& run_seed,
                  const std::function<bool(Finished&)>& take);
 
-  /// Whether `run` should leave a trace, after `earlier` comparable failures.
-  [[nodiscard]] bool wants_trace(const Finished& run, u64 earlier) const;
+  [[nodiscard]] bool saves_failures() const { return policy_.no_directory != options_.failures; }
+  /// Creates the directory for failure files, and returns the path of `name` in it.
+  [[nodiscard]] std::string failure_path(const std::string& name) const;
+  /// Writes a failure file, and returns its path.
+  [[nodiscard]] std::expected<std::string, FileProblem> save_failure(const std::string& name,
+                                                                     std::string_view text) const;
+  /// Writes the trace and the HTML report of a failed run, if the policy asks for them.
+  void save_trace(const Loaded& loaded, Finished& run);
+
+  Output& out() { return out_; }
+  /// Prints `text` at once, unless the output is JSON.
+  void print_text(std::string_view text);
+  /// Prints the summary, and returns the exit code. `complete`: no item is left to run.
+  [[nodiscard]] Exit finish(const Summary& line, bool complete);
   /// Removes the progress line, so that a result can be printed.
   void clear_status() { status_.clear(); }
 
   [[nodiscard]] const SearchSummary& summary() const { return summary_; }
-  [[nodiscard]] const SearchLimits& limits() const { return limits_; }
+  [[nodiscard]] const SearchOptions& options() const { return options_; }
   /// The time since the first batch began.
   [[nodiscard]] std::chrono::nanoseconds elapsed() const;
   [[nodiscard]] bool interrupted() const { return signals_ && StopSignals::asked(); }
   [[nodiscard]] bool failed_to_start() const { return failed_to_start_; }
-  /// `complete`: no item is left to run.
-  [[nodiscard]] Exit exit_code(bool complete) const;
 
  private:
+  [[nodiscard]] Exit exit_code(bool complete) const;
   [[nodiscard]] bool is_budget_spent() const;
   void record(const Finished& run);
 
   SearchPolicy policy_;
-  SearchLimits limits_;
+  SearchOptions options_;
   std::optional<StopSignals> signals_;
   StatusLine status_;
+  Output out_;
   std::optional<std::chrono::steady_clock::time_point> begun_;
   SearchSummary summary_;
   bool failed_to_start_ = false;
@@ -105,4 +134,4 @@ class SearchDriver {
 /// Runs one seed in a worker, so that a crash is a result. Nothing: no worker could be started.
 std::optional<Finished> run_in_worker(const Loaded& loaded, u64 seed);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

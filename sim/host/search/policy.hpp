@@ -1,13 +1,13 @@
 // How the searches differ from one another. The driver applies these rules.
 #pragma once
 
+#include <optional>
 #include <string_view>
 
 #include "core/base/types.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
-/// The defaults are those of a library call.
 struct SearchPolicy {
   /// Handles SIGINT and SIGTERM, and shows progress on a terminal.
   bool interactive = false;
@@ -19,27 +19,40 @@ struct SearchPolicy {
   bool scheduler_exit_codes = false;
   /// Reports a call of the user's code that does not return.
   bool times_user_code = true;
-  /// How many failures leave a trace. A campaign counts them for each kind of failure.
+  /// With --json, the summary is printed too.
+  bool json_summary = true;
+  /// This name of the directory for failure files means that none are written.
+  std::optional<std::string_view> no_directory{};
+  /// The printed paths of failure files are normalized: "x.json" instead of "./x.json".
+  bool normalizes_paths = false;
+  /// How many failures leave a trace.
   u64 traces_max = 0;
-  /// Whether that includes assertions and crashes.
+  /// That limit applies to each kind of failure, and the traces are named by their seed alone.
+  bool traces_by_kind = false;
+  /// Assertions and crashes leave a trace too.
   bool traces_crashes = false;
   /// Printed if no worker can be started. Empty: the caller reports it.
   std::string_view start_error{};
 };
 
-inline constexpr SearchPolicy kLibraryPolicy{};
+inline constexpr SearchPolicy kLibraryPolicy{.no_directory = ""};
 inline constexpr SearchPolicy kSwarmPolicy{
     .interactive = true,
+    .json_summary = false,
+    .no_directory = "none",
     .traces_max = 10,
     .traces_crashes = true,
     .start_error = "no process could be started for the seeds"};
 inline constexpr SearchPolicy kCampaignPolicy{.interactive = true,
                                               .scheduler_exit_codes = true,
                                               .traces_max = 4,
+                                              .traces_by_kind = true,
                                               .start_error = kSwarmPolicy.start_error};
 inline constexpr SearchPolicy kHuntPolicy{
     .interactive = true,
     .endless = true,
+    .no_directory = "none",
+    .normalizes_paths = true,
     .start_error = "no process could be started for the hunt"};
 inline constexpr SearchPolicy kDistilPolicy{.interactive = true};
 
@@ -48,7 +61,8 @@ constexpr SearchPolicy explore_policy(bool endless) {
           .cpu_budget = true,
           .endless = endless,
           .times_user_code = false,
+          .normalizes_paths = true,
           .start_error = "no process could be started"};
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

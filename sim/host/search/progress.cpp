@@ -2,25 +2,20 @@
 
 #include <fmt/format.h>
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 std::string progress_text(const ProgressState& state) {
   std::string text =
       fmt::format("{} of {} seeds, {} failed", state.done, state.seeds, state.failed);
   const auto elapsed_ms = static_cast<u64>(state.elapsed.count());
   if (elapsed_ms == 0) return text;
-  if (state.done_here == 0) {
-    return text + ", " + time_text(std::chrono::duration_cast<std::chrono::seconds>(state.elapsed));
-  }
+  if (state.done_here == 0) return text + ", " + time_text(state.elapsed);
   const u64 rate_tenths = state.done_here * 10'000 / elapsed_ms;
   text += rate_tenths < 100 ? fmt::format(", {}.{}/s", rate_tenths / 10, rate_tenths % 10)
                             : fmt::format(", {}/s", rate_tenths / 10);
-  if (rate_tenths > 0) {
-    text +=
-        fmt::format(", {} left",
-                    time_text(std::chrono::seconds{(state.seeds - state.done) * 10 / rate_tenths}));
-  }
-  return text;
+  if (rate_tenths == 0) return text;
+  const std::chrono::seconds left{(state.seeds - state.done) * 10 / rate_tenths};
+  return fmt::format("{}, {} left", text, time_text(left));
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

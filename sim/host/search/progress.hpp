@@ -7,7 +7,7 @@
 #include "core/base/types.hpp"
 #include "sim/host/base/status_line.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 /// How many of `count` come in a second; 0 if no time has passed.
 constexpr u64 per_second(u64 count, u64 nanoseconds) {
@@ -25,4 +25,4 @@ struct ProgressState {
 /// "400 of 1000 seeds, 2 failed, 95/s, 6s left", or "0 of 1 seeds, 0 failed, 12s" before the first.
 std::string progress_text(const ProgressState& state);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -10,10 +10,10 @@
 #include <string>
 
 #include "core/base/types.hpp"
+#include "sim/base/workers.hpp"
 #include "sim/host/run/load_scenario.hpp"
-#include "sim/workers/runner.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 struct Shard {
   u64 index = 0;
@@ -28,7 +28,7 @@ std::expected<Shard, std::string> parse_shard(std::string_view text);
 struct ShardRequest {
   std::string shard;          // --shard i/n; empty: not given
   std::optional<u64> shards;  // --shards n, for schedulers that set the index only
-  bool seeds_said = false;    // --seeds or --count was given
+  bool has_seeds = false;     // --seeds or --count was given
 };
 
 /// Returns the value of an environment variable, or null.
@@ -36,17 +36,17 @@ using Environment = std::function<const char*(const char* name)>;
 
 /// Looks at --shard first, then at SNOWFLK_SHARD, then at the variables of Slurm arrays, Kubernetes
 /// Indexed Jobs, Bazel's test sharding and GNU parallel. Without any of them there is one shard. If
-/// two of them contradict each other, or something is missing, the error says so in a sentence.
+/// two of them contradict each other, or something is missing, the error says so.
 std::expected<Shard, std::string> find_shard(const ShardRequest& request,
                                              const Environment& environment);
 
 /// The variables of this process.
 const char* environment(const char* name);
 /// find_shard() for this process and its options --shard and --shards. Prints the problem.
-OrExit<Shard> wanted_shard(const std::string& shard, const std::string& shards, bool seeds_said);
+OrExit<Shard> wanted_shard(const std::string& shard, const std::string& shards, bool has_seeds);
 
 /// The seeds of `shard`. The ranges of the shards follow each other, and their lengths differ by at
 /// most one. Returns nothing if there are fewer seeds than shards.
 std::optional<sim::SeedRange> seeds_of(const sim::SeedRange& whole, const Shard& shard);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

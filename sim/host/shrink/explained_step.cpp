@@ -7,17 +7,17 @@
 #include "sim/scenario/file/write.hpp"
 #include "sim/scenario/syntax/plain_json.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 using sim::search::Failure;
 
-bool cannot_go_on(const Failure& failure) {
+bool is_script_error(const Failure& failure) {
   return failure.kind == sim::ViolationKind::mistake && !failure.none();
 }
 
-std::string_view fate_without(const Failure& without, const Failure& failure) {
+std::string_view outcome_without(const Failure& without, const Failure& failure) {
   if (without.none()) return "passes";
-  if (cannot_go_on(without)) return "cannot go on";
+  if (is_script_error(without)) return "cannot go on";
   return without.is_like(failure) ? "fails alike" : "fails otherwise";
 }
 
@@ -40,4 +40,4 @@ std::string beginning_of(const std::string& text) {
   return fmt::format("{}... ({} bytes)", text.substr(0, end), text.size());
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -13,7 +13,7 @@
 #include "sim/search/smaller_world.hpp"
 #include "sim/search/written.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 namespace {
 
 using sim::search::Effort;
@@ -74,9 +74,9 @@ Shrunk smallest(const Recording& recording, const Failure& failure,
   Shrunk shrunk = in_both_forms(recording, failure, options, effort);
   while (shrunk.minimal && !effort.stopped()) {
     const Recording& last = shrunk.recording;
-    const auto anew = sim::search::recorded_before(last.scenario, last.options, failure, effort);
-    if (!anew) break;
-    Shrunk next = in_both_forms(*anew, failure, options, effort);
+    const auto again = sim::search::recorded_before(last.scenario, last.options, failure, effort);
+    if (!again) break;
+    Shrunk next = in_both_forms(*again, failure, options, effort);
     if (next.recording.scenario.script.size() >= last.scenario.script.size()) break;
     shrunk = std::move(next);
   }
@@ -103,7 +103,8 @@ std::string shrunk_file_name(const FailedRun& run) {
 std::expected<bool, FileProblem> shrink_into(ShrunkFile& file, const FailedRun& failed,
                                              const Failure& failure, u64 runs_max, Effort& effort) {
   const sim::search::ShrinkOptions options{
-      .runs_max = runs_max, .smaller = [&](const Recording& less) { file.keep(less, effort); }};
+      .runs_max = runs_max,
+      .smaller = [&](const Recording& less) { file.checkpoint(less, effort); }};
   const auto& scenario = failed.loaded.scenario;
   Shrunk shrunk;
   if (sim::search::is_of_claim(failure)) {
@@ -125,22 +126,23 @@ std::expected<bool, FileProblem> shrink_into(ShrunkFile& file, const FailedRun& 
   return shrunk.minimal;
 }
 
-bool leave_shrunk_page(const std::string& path, const FailedRun& original, const ShrunkFile& file,
-                       const Failure& failure, bool minimal, Effort& effort) {
-  constexpr std::size_t kMarkedMax = 200;  // of a search that ended early; each step costs two runs
+bool write_shrunk_report(const std::string& path, const FailedRun& original, const ShrunkFile& file,
+                         const Failure& failure, bool minimal, Effort& effort) {
+  constexpr std::size_t kLabelledMax =
+      200;  // of a search that ended early; each step costs two runs
   StopSignals::lift_time_limit();
-  const RunOfPage before{.loaded = original.loaded, .seed = original.seed};
-  if (!file.last()) return leave_explained_page(path, before, failure, {}, nullptr);
+  if (!file.last()) return write_explained_report(path, original, failure, {}, nullptr);
   const auto loaded = load_scenario(original.loaded.target, file.path());
   if (!loaded) return false;
   const u64 seed = loaded->scenario.seed;
   const Recording schedule{.scenario = loaded->scenario,
                            .options = sim::scenario::run_options(loaded->scenario, seed)};
-  const bool marks = effort.goes_on() && (minimal || loaded->scenario.script.size() <= kMarkedMax);
+  const bool labels =
+      effort.goes_on() && (minimal || loaded->scenario.script.size() <= kLabelledMax);
   const auto explanation =
-      marks ? sim::search::explain(schedule, failure, effort) : sim::search::Explanation{};
-  return leave_explained_page(path, {.loaded = *loaded, .seed = seed}, failure, explanation,
-                              effort.stopped() ? nullptr : &before);
+      labels ? sim::search::explain(schedule, failure, effort) : sim::search::Explanation{};
+  return write_explained_report(path, {.loaded = *loaded, .seed = seed}, failure, explanation,
+                                effort.stopped() ? nullptr : &original);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -1,4 +1,5 @@
-// Turns a failed run into the smallest scenario that fails in the same way, and into its page.
+// Turns a failed run into the smallest scenario that fails in the same way, and into its HTML
+// report.
 #pragma once
 
 #include <expected>
@@ -7,7 +8,7 @@
 #include "sim/host/run/failed_run.hpp"
 #include "sim/host/shrink/shrunk_file.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 /// "snowflk-swarm-seed4.min.json"
 std::string shrunk_file_name(const FailedRun& run);
@@ -18,10 +19,10 @@ std::expected<bool, FileProblem> shrink_into(ShrunkFile& file, const FailedRun& 
                                              const sim::search::Failure& failure, u64 runs_max,
                                              sim::search::Effort& effort);
 
-/// Writes a page of the scenario, with its needed steps marked, and of the run it was made from.
-/// After a signal the page has one run: the smallest so far.
-bool leave_shrunk_page(const std::string& path, const FailedRun& original, const ShrunkFile& file,
-                       const sim::search::Failure& failure, bool minimal,
-                       sim::search::Effort& effort);
+/// Writes an HTML report of the scenario, with its needed steps marked, and of the run it was made
+/// from. After a signal the report has one run: the smallest so far.
+bool write_shrunk_report(const std::string& path, const FailedRun& original, const ShrunkFile& file,
+                         const sim::search::Failure& failure, bool minimal,
+                         sim::search::Effort& effort);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

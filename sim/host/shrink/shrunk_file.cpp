@@ -7,14 +7,14 @@
 #include "sim/scenario/run/twice.hpp"
 #include "sim/search/written.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 using sim::search::Effort;
 using sim::search::Recording;
 
 std::optional<FileProblem> ShrunkFile::write(const Recording& recording, Effort& effort) {
   const auto again = sim::scenario::parse(sim::search::file_of(recording, failure_, origin_),
-                                          *target_.service, target_.protocol);
+                                          *target_.service, target_.user_code);
   if (!again) {
     return FileProblem{Exit::usage, fmt::format("{}: the shrunk scenario cannot be kept: {}",
                                                 origin_, again.error().text)};
@@ -35,8 +35,8 @@ std::optional<FileProblem> ShrunkFile::write(const Recording& recording, Effort&
   return std::nullopt;
 }
 
-void ShrunkFile::keep(const Recording& recording, const Effort& search) {
-  constexpr int kKeepShare = 20;  // keeping takes at most this part of the time
+void ShrunkFile::checkpoint(const Recording& recording, const Effort& search) {
+  constexpr int kSaveShare = 20;  // keeping takes at most this part of the time
   const Clock::time_point begun = Clock::now();
   if (begun < next_) return;
   Effort effort;  // of its own, because the search counts its runs
@@ -50,7 +50,7 @@ void ShrunkFile::keep(const Recording& recording, const Effort& search) {
   // A smaller scenario may fit where this one does not. The last write reports a problem.
   if (!effort.stopped()) static_cast<void>(write(written, effort));
   const Clock::time_point ended = Clock::now();
-  next_ = ended + std::max<Clock::duration>(kKeepEvery, kKeepShare * (ended - begun));
+  next_ = ended + std::max<Clock::duration>(kSaveEvery, kSaveShare * (ended - begun));
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -10,14 +10,14 @@
 #include "sim/host/run/failed_run.hpp"
 #include "sim/search/trial.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 class ShrunkFile {
  public:
   ShrunkFile(std::string path, sim::search::Failure failure, const FailedRun& original)
       : path_(std::move(path)),
         failure_(std::move(failure)),
-        origin_(original.origin),
+        origin_(original.origin()),
         target_(original.loaded.target) {}
 
   /// Writes a recording in the form of a file (search::as_written), after its text has been read
@@ -26,7 +26,7 @@ class ShrunkFile {
                                    sim::search::Effort& effort);
   /// Writes a recording in any form, unless the file was written not long ago. The search does not
   /// depend on that.
-  void keep(const sim::search::Recording& recording, const sim::search::Effort& search);
+  void checkpoint(const sim::search::Recording& recording, const sim::search::Effort& search);
 
   struct Content {
     sim::scenario::Scenario scenario;
@@ -45,7 +45,7 @@ class ShrunkFile {
   std::optional<Content> last_;
   Clock::time_point next_ = Clock::now();
 
-  static constexpr std::chrono::seconds kKeepEvery{5};
+  static constexpr std::chrono::seconds kSaveEvery{5};
 };
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

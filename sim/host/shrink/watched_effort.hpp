@@ -6,7 +6,7 @@
 #include "sim/host/base/target.hpp"
 #include "sim/search/trial.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 class WatchedEffort : public sim::search::Effort {
  public:
@@ -19,4 +19,4 @@ class WatchedEffort : public sim::search::Effort {
   StatusLine status_;
 };
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -8,10 +8,10 @@
 
 #include <fmt/format.h>
 
+#include "sim/base/workers.hpp"
 #include "sim/host/base/user_code.hpp"
-#include "sim/workers/runner.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 // Functions of the frameworks, which are never called. The address is null unless the program has
 // one.
@@ -70,22 +70,22 @@ bool has_framework_without_adapter() {
          (&googletest_symbol != nullptr && !adapters().contains(detail::kGoogleTest));
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host
 
 namespace snowflk::detail {
 
 bool register_framework(const TestFramework& framework) {
-  tools::adapters().emplace(framework.name, framework);
+  host::adapters().emplace(framework.name, framework);
   return true;
 }
 
-bool catch2_has_benchmarks() { return &tools::catch2_benchmark_symbol != nullptr; }
+bool catch2_has_benchmarks() { return &host::catch2_benchmark_symbol != nullptr; }
 
 // The shrinker identifies a failure by its first line, so that line has no values.
 void fail_run(std::string_view framework, const char* file, int line, const std::string& message) {
-  std::string text = fmt::format("{}{}:{}\n{}", tools::assertion_prefix(framework),
+  std::string text = fmt::format("{}{}:{}\n{}", host::assertion_prefix(framework),
                                  file != nullptr ? file : "unknown file", line, message);
-  if (const std::string callback = tools::running_callback(); !callback.empty()) {
+  if (const std::string callback = host::running_callback(); !callback.empty()) {
     text += "\nin " + callback;
   }
   sim::end_run_of_worker(text);

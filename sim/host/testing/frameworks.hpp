@@ -4,7 +4,7 @@
 
 #include "snowflk/testing.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 /// In a child process: from now on, a failed assertion ends the run.
 void intercept_assertions();
@@ -16,4 +16,4 @@ void report_assertion(const SimResult& result);
 /// Whether the program links a framework that has no adapter, so that a child loses its failures.
 bool has_framework_without_adapter();
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

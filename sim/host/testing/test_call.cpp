@@ -11,16 +11,16 @@
 #include "sim/host/search/driver.hpp"
 #include "sim/host/shrink/explained_page.hpp"
 #include "sim/host/shrink/shrink_run.hpp"
-#include "sim/host/testing/apart.hpp"
+#include "sim/host/testing/child_call.hpp"
 #include "sim/host/testing/watched_run.hpp"
 #include "sim/scenario/file/write.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 namespace {
 
-/// The error is a sentence.
+/// The error is a message.
 std::expected<FailedRun, std::string> loaded_for(const Target& target, const TestCall& call) {
-  const Overheard complaints;
+  const StderrCapture complaints;
   auto run = call.load(target);
   if (!run) return std::unexpected{complaints.last_lines()};
   run->loaded.scenario.checked = call.property == nullptr;
@@ -46,8 +46,8 @@ std::optional<Finished> first_of(const TestCall& call, const Loaded& loaded, sim
   if (!failed) return failed;
   if (const SimProperty equivalent = throwing_equivalent(failed->crash)) {
     property = &equivalent;
-    SearchDriver{kLibraryPolicy, driver.limits()}.run_seeds(seeds, twice_ppm, run_seed,
-                                                            keep_failure);
+    SearchDriver{kLibraryPolicy, driver.options()}.run_seeds(seeds, twice_ppm, run_seed,
+                                                             keep_failure);
   }
   return failed;
 }
@@ -58,10 +58,11 @@ void take_verdict(const Finished& run, SimResult& result) {
   result.sentence = sentence_of(run);
 }
 
-/// Runs a failed world once more, and adds its last words to the sentence of a crash. Nothing: it
+/// Runs a failed world once more, and adds its error output to the message of a crash. Nothing: it
 /// passes this time.
-std::optional<Finished> retold(const TestCall& call, const FailedRun& failed, SimResult& result) {
-  const Overheard errors;
+std::optional<Finished> rerun_failure(const TestCall& call, const FailedRun& failed,
+                                      SimResult& result) {
+  const StderrCapture errors;
   SearchDriver driver{kLibraryPolicy};
   const u32 twice_ppm = result.verdict == "nondeterminism" ? kAlwaysTwicePpm : 0;
   auto run = first_of(call, failed.loaded, {failed.seed, failed.seed}, twice_ppm, driver);
@@ -91,13 +92,13 @@ std::expected<SimResult, std::string> shrunk_result(const TestCall& call, const 
   if (failure.none()) return std::unexpected{"a single run of this seed passes"};
   ShrunkFile file{shrunk_file_name(failed), failure, failed};
   const auto minimal = shrink_into(file, failed, failure, call.options.shrink_runs, effort);
-  if (!minimal) return std::unexpected{minimal.error().sentence};
+  if (!minimal) return std::unexpected{minimal.error().message};
   const auto small = load_failed_run(failed.loaded.target, file.path(), "");
   if (!small) return std::unexpected{"its file cannot be read"};
-  static_cast<void>(retold(call, *small, result));
+  static_cast<void>(rerun_failure(call, *small, result));
   result.scenario = small->loaded.text;
   result.scenario_file = file.path();
-  if (leave_shrunk_page("page.html", failed, file, failure, *minimal, effort)) {
+  if (write_shrunk_report("page.html", failed, file, failure, *minimal, effort)) {
     result.page = read_file("page.html").value_or("");
   }
   return result;
@@ -135,25 +136,28 @@ SimResult explained(const Target& target, const TestCall& call, SimResult found,
   auto failed = loaded_for(target, call);
   if (!failed) return result_of("environment", failed.error());
   failed->seed = found.seed;
-  failed->origin = fmt::format("seed {} of {}", found.seed, failed->loaded.name);
-  // Pages and scenarios name their files, so these get no path that differs from call to call.
+  // Reports and scenarios name their files, so these get no path that differs from call to call.
   ScratchDirectory scratch;
-  const bool has_room = scratch.make() && ::chdir(scratch.file(".").c_str()) == 0;
-  if (has_room && shrinks) {
+  const bool has_directory = scratch.make() && ::chdir(scratch.file(".").c_str()) == 0;
+  if (has_directory && shrinks) {
     auto small = shrunk_result(call, *failed, found);
     if (small) return *std::move(small);
     found.remark = "it is not shrunk: " + small.error();
   }
   found.scenario = text_with_seed(*failed);
   found.scenario_file = file_name_of(failed->loaded, found.seed) + ".json";
-  const auto run = retold(call, *failed, found);
-  if (!has_room) found.remark = "no temporary directory can be made, to shrink it and for its page";
-  if (run && has_room) found.page = page_of_finished(failed->loaded, *run, "page").value_or("");
+  const auto run = rerun_failure(call, *failed, found);
+  if (!has_directory) {
+    found.remark = "no temporary directory can be made, to shrink it and for its page";
+  }
+  if (run && has_directory) {
+    found.page = html_of_finished(failed->loaded, *run, "page").value_or("");
+  }
   return found;
 }
 
 bool repeat_in_caller(const TestCall& call, const SimResult& found) {
-  const SimResult source = apart(call, [&](const Target& target) {
+  const SimResult source = run_in_child(call, [&](const Target& target) {
     SimResult result;
     if (const auto run = loaded_for(target, call)) result.scenario = text_with_seed(*run);
     return result;
@@ -181,4 +185,4 @@ bool repeat_in_caller(const TestCall& call, const SimResult& found) {
   return true;
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -11,14 +11,15 @@
 #include "real/node/running_nodes.hpp"
 #include "sim/base/system.hpp"
 #include "sim/host/base/files.hpp"
-#include "sim/host/testing/apart.hpp"
+#include "sim/host/search/driver.hpp"
+#include "sim/host/testing/child_call.hpp"
 #include "sim/host/testing/frameworks.hpp"
 #include "sim/host/testing/test_call.hpp"
 #include "sim/scenario/file/write.hpp"
 #include "sim/scenario/run/run.hpp"
-#include "sim/swarm/chosen_world.hpp"
+#include "sim/swarm/chosen/chosen_world.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 namespace {
 
 std::optional<std::string> mistake_in(const TestCall& call) {
@@ -30,9 +31,9 @@ std::optional<std::string> mistake_in(const TestCall& call) {
   const auto ms = options.endless_after.count();
   if (ms < 10 || ms > 10'000) return "endless_after: expected 10 ms to 10 seconds";
   if (call.property != nullptr && !*call.property) return "the property is an empty function";
-  if (call.property != nullptr && !Target{.protocol = call.raft}.exposes_raft_state()) {
-    return "a property cannot look into a store: let its nodes call agree() or fail()";
-  }
+  const std::string hidden =
+      sim::system_of(call.raft).unsupported_inspection(sim::Inspection::user_property, call.raft);
+  if (call.property != nullptr && !hidden.empty()) return hidden;
   if (call.raft != nullptr) return sim::invalid(*call.raft);
   return call.type == nullptr ? std::nullopt : typed::invalid(*call.type);
 }
@@ -40,7 +41,7 @@ std::optional<std::string> mistake_in(const TestCall& call) {
 /// Loads `text`, or the scenario of the swarm if that is empty. Its name is that of the type, so
 /// that the files of two types differ.
 OrExit<FailedRun> load_as(const Target& target, const std::string& text) {
-  std::string name{target.provides(Needs::store) ? "world" : target.name()};
+  std::string name{target.kind->scenario_name.empty() ? target.name() : target.kind->scenario_name};
   for (char& c : name) c = std::isalnum(static_cast<unsigned char>(c)) != 0 ? c : '_';
   const auto loaded = load_text(
       target, name,
@@ -49,34 +50,31 @@ OrExit<FailedRun> load_as(const Target& target, const std::string& text) {
   return FailedRun{.loaded = *loaded, .seed = loaded->scenario.seed};
 }
 
-/// A generator draws worlds for whole nodes. This leaves out what a user's Raft cannot have.
+/// A generator draws worlds for full nodes. This leaves out what a user's Raft cannot have.
 std::string world_for(const Target& target, const std::string& text) {
-  if (target.provides(Needs::our_raft)) return text;
-  if (sim::scenario::parse(text, *target.service, target.protocol)) return text;
+  if (sim::scenario::parse(text, *target.service, target.user_code)) return text;
   const auto whole = sim::scenario::parse(text);
   if (!whole || whole->swarm) return text;
   sim::WorldOptions options = sim::scenario::run_options(*whole, whole->seed);
-  sim::system_of(target.protocol).adopt(options, target.protocol);
+  target.system().adopt(options, target.user_code);
   return sim::scenario::write_world(*whole, options);
 }
 
-/// Writes the scenario and the page, and replaces the name in `scenario_file` by their paths.
+/// Writes the scenario and the report, and replaces the name in `scenario_file` by their paths.
 void write_failure(const std::string& directory, SimResult& result) {
-  std::filesystem::path path = directory;
-  path /= std::exchange(result.scenario_file, {});
-  if (directory.empty() || result.scenario.empty()) return;
-  std::error_code created;  // If it fails, writing the file says why.
-  std::filesystem::create_directories(directory, created);
-  const auto write = [&](const std::string& text, std::string& written) {
-    const auto problem = write_file(path.string(), text);
-    (problem ? result.remark : written) = problem ? problem->sentence : path.string();
+  const SearchDriver driver{kLibraryPolicy, {.failures = directory}};
+  std::filesystem::path name = std::exchange(result.scenario_file, {});
+  if (!driver.saves_failures() || result.scenario.empty()) return;
+  const auto write = [&](const std::string& text, std::string& path) {
+    const auto saved = driver.save_failure(name, text);
+    (saved ? path : result.remark) = saved ? *saved : saved.error().message;
   };
   write(result.scenario, result.scenario_file);
-  path.replace_extension(".html");
+  name.replace_extension(".html");
   if (!result.page.empty()) write(result.page, result.page_file);
 }
 
-bool is_judged(const SimResult& result) {
+bool has_verdict(const SimResult& result) {
   return result.verdict != "mistake" && result.verdict != "environment";
 }
 
@@ -84,17 +82,17 @@ bool is_judged(const SimResult& result) {
 SimResult with_counterexample(const TestCall& call, SimResult found) {
   const SimOptions& options = call.options;
   const auto explain = [&](bool shrinks) {
-    return apart(call,
-                 [&](const Target& target) { return explained(target, call, found, shrinks); });
+    return run_in_child(
+        call, [&](const Target& target) { return explained(target, call, found, shrinks); });
   };
   // Whatever happens from here on, the verdict is not lost.
   const bool shrinks = call.property == nullptr && options.shrink_runs > 0 && !is_endless(found);
   SimResult result = explain(shrinks);
-  if (!is_judged(result) && shrinks) {
+  if (!has_verdict(result) && shrinks) {
     found.remark = "it is not shrunk: " + result.sentence;
     result = explain(false);
   }
-  if (!is_judged(result)) {
+  if (!has_verdict(result)) {
     found.remark = "it has no scenario: " + result.sentence;
     return found;
   }
@@ -106,11 +104,11 @@ SimResult with_counterexample(const TestCall& call, SimResult found) {
 SimResult execute(const TestCall& call) {
   if (auto mistake = mistake_in(call)) return result_of("mistake", *std::move(mistake));
   const SimResult found =
-      apart(call, [&](const Target& target) { return first_failure(target, call); });
-  SimResult result = found || !is_judged(found) ? found : with_counterexample(call, found);
+      run_in_child(call, [&](const Target& target) { return first_failure(target, call); });
+  SimResult result = found || !has_verdict(found) ? found : with_counterexample(call, found);
   report_assertion(result);
   // This comes last, because it changes what the callbacks have captured.
-  if (is_judged(found) && has_framework_without_adapter() && !repeat_in_caller(call, found) &&
+  if (has_verdict(found) && has_framework_without_adapter() && !repeat_in_caller(call, found) &&
       found) {
     return result_of("environment", "the scenario cannot be loaded again, to check its assertions");
   }
@@ -129,42 +127,39 @@ SimResult replay_file(TestCall call, const std::string& file) {
   return execute(call);
 }
 
-SimResult watch_world(TestCall call, const SimWorld& world) {
-  call.load = [&](const Target& target) {
-    return load_as(target, world_for(target, world.scenario));
-  };
-  return execute(call);
-}
-
 }  // namespace
-}  // namespace snowflk::tools
+}  // namespace snowflk::host
 
 namespace snowflk {
 
 SimResult simulate(const AnyType& type, const SimOptions& options) {
-  return tools::simulate_seeds({.type = &type, .options = options});
+  return host::simulate_seeds({.type = &type, .options = options});
 }
 
 SimResult replay(const AnyType& type, const std::string& file, const SimOptions& options) {
-  return tools::replay_file({.type = &type, .options = options}, file);
+  return host::replay_file({.type = &type, .options = options}, file);
 }
 
 SimResult watch(const AnyType* type, const SimWorld& world, const SimProperty& property,
                 const SimOptions& options) {
-  return tools::watch_world({.type = type, .property = &property, .options = options}, world);
+  const auto load = [&](const auto& target) { return host::load_as(target, world.scenario); };
+  return host::execute({.type = type, .load = load, .property = &property, .options = options});
 }
 
 SimResult simulate(const AnyProtocol& raft, const SimOptions& options) {
-  return tools::simulate_seeds({.raft = &raft, .options = options});
+  return host::simulate_seeds({.raft = &raft, .options = options});
 }
 
 SimResult replay(const AnyProtocol& raft, const std::string& file, const SimOptions& options) {
-  return tools::replay_file({.raft = &raft, .options = options}, file);
+  return host::replay_file({.raft = &raft, .options = options}, file);
 }
 
 SimResult watch(const AnyProtocol& raft, const SimWorld& world, const SimProperty& property,
                 const SimOptions& options) {
-  return tools::watch_world({.raft = &raft, .property = &property, .options = options}, world);
+  const auto load = [&](const auto& target) {
+    return host::load_as(target, host::world_for(target, world.scenario));
+  };
+  return host::execute({.raft = &raft, .load = load, .property = &property, .options = options});
 }
 
 SimWorld choose_world(u64 seed, const std::function<u64(u64, u64)>& choose) {
@@ -177,7 +172,7 @@ std::ostream& operator<<(std::ostream& out, const SimWorld& world) { return out 
 
 std::ostream& operator<<(std::ostream& out, const SimResult& result) {
   if (result) return out << fmt::format("verdict=pass worlds={}", result.worlds);
-  if (!tools::is_judged(result)) {
+  if (!host::has_verdict(result)) {
     return out << "verdict=" << result.verdict << ": " << result.sentence;
   }
   out << fmt::format("{} does not hold: {}\nverdict={} seed={}", result.property, result.sentence,

@@ -9,7 +9,7 @@
 #include "sim/host/run/run_seed.hpp"
 #include "sim/story/entries.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 namespace {
 
 constexpr std::string_view kPropertyAtEvent = "your property, after event ";
@@ -81,7 +81,6 @@ class PropertyWatcher final : public sim::scenario::Watcher {
                        .sentence = fmt::format("after event {}, at {}: {}", record.event.value,
                                                sim::text_of(Instant{record.at.value}), *why)};
   }
-  void say(const sim::World&, std::string_view) override {}
   [[nodiscard]] bool goes_on() const override { return !violation_; }
   [[nodiscard]] const sim::Finding& violation() const { return violation_; }
 
@@ -121,4 +120,4 @@ SimProperty throwing_equivalent(const std::string& crash) {
   };
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

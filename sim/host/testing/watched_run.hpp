@@ -1,10 +1,10 @@
-// A run that a user's property judges: it shows the world as a RunView after each event.
+// A run that a user's property checks: it shows the world as a RunView after each event.
 #pragma once
 
 #include "sim/host/run/run_report.hpp"
 #include "snowflk/testing.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 /// Runs one seed in this process, until the property throws.
 Finished run_watched(const Loaded& loaded, u64 seed, const SimProperty& property);
@@ -12,9 +12,9 @@ Finished run_watched(const Loaded& loaded, u64 seed, const SimProperty& property
 /// The same for the caller's process: it sets no timer, and has no result.
 void repeat_watched(const sim::scenario::Scenario& scenario, u64 seed, const SimProperty& property);
 
-/// A framework's assertion ends the process in the middle of a run. If `crash` is one in a
+/// A framework's assertion terminates the process in the middle of a run. If `crash` is one in a
 /// property, this returns a property that throws its message at the same event, which gives a
 /// complete result. Otherwise it returns an empty function.
 SimProperty throwing_equivalent(const std::string& crash);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

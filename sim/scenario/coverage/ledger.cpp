@@ -11,24 +11,7 @@
 namespace snowflk::sim::scenario {
 namespace {
 
-using Counts = std::array<u64, kLedgerClasses>;
-
-Counts as_array(const FiredFaults& faults) {
-  Counts counts{};
-  std::size_t at = 0;
-  for_each_field(faults, [&](std::string_view, const u64& count) { counts[at++] = count; });
-  return counts;
-}
-
-std::array<std::string_view, kLedgerClasses> class_names() {
-  std::array<std::string_view, kLedgerClasses> names;
-  std::size_t at = 0;
-  const FiredFaults none;
-  for_each_field(none, [&](std::string_view name, const u64&) { names[at++] = name; });
-  return names;
-}
-
-using Phases = std::array<bool, kLedgerPhases>;
+using Phases = std::bitset<kLedgerPhases>;
 
 void set(Phases& phases, LedgerPhase phase) { phases[static_cast<std::size_t>(phase)] = true; }
 
@@ -40,9 +23,11 @@ bool is_making_files(const World& world, NodeId id) {
          std::ranges::any_of(world.host(id).disk.tasks(bitcask::Lane::log), names);
 }
 
-/// Adds the phases of one node. `committed`: the leader's commit index.
-void add_phases(const World& world, NodeId id, LogIndex committed, Phases& phases) {
-  if (!world.is_up(id)) return;
+Phases phases_of(const World& world, NodeId id) {
+  Phases phases;
+  const NodeId leader = world.leader();
+  if (leader.nobody()) set(phases, LedgerPhase::election);
+  if (!world.is_up(id)) return phases;
   const SimNode& node = *world.host(id).node;
   if (node.phase() == node::Phase::booting) set(phases, LedgerPhase::recovery);
   if (!world.host(id).disk.tasks(bitcask::Lane::log).empty()) set(phases, LedgerPhase::durability);
@@ -53,7 +38,7 @@ void add_phases(const World& world, NodeId id, LogIndex committed, Phases& phase
   if (activity.installing) set(phases, LedgerPhase::install);
   if (activity.repairing) set(phases, LedgerPhase::repair);
   const auto raft = node.view();
-  if (!raft) return;
+  if (!raft) return phases;
   const raft::Role role = raft->role;
   if (role != raft::Role::follower && role != raft::Role::leader) {
     set(phases, LedgerPhase::election);
@@ -61,15 +46,9 @@ void add_phases(const World& world, NodeId id, LogIndex committed, Phases& phase
   if (role == raft::Role::leader && raft->log->last_index() > raft->commit) {
     set(phases, LedgerPhase::replication);
   }
+  const LogIndex committed = leader.nobody() ? LogIndex{} : world.raft(leader)->commit;
   if (raft->commit < committed) set(phases, LedgerPhase::commit);
   if (node.applied_index() < raft->commit) set(phases, LedgerPhase::apply);
-}
-
-Phases phases_of(const World& world, NodeId id, NodeId leader) {
-  Phases phases{};
-  if (leader.nobody()) set(phases, LedgerPhase::election);
-  const LogIndex committed = leader.nobody() ? LogIndex{} : world.raft(leader)->commit;
-  add_phases(world, id, committed, phases);
   return phases;
 }
 
@@ -102,38 +81,18 @@ bool is_drawn(std::string_view fault) { return fault != "garbage" && fault != "l
 
 template <class Visit>
 void for_each_expected(Visit visit) {
-  const auto names = class_names();
-  for (std::size_t fault = 0; fault < kLedgerClasses; ++fault) {
-    if (!is_drawn(names[fault])) continue;
+  for (std::size_t fault = 0; fault < kFiredCount; ++fault) {
+    if (!is_drawn(fired_name(fault))) continue;
     for (std::size_t phase = 0; phase < kLedgerPhases; ++phase) {
-      if (can_meet(names[fault], static_cast<LedgerPhase>(phase))) visit(fault, phase);
+      if (can_meet(fired_name(fault), static_cast<LedgerPhase>(phase))) visit(fault, phase);
     }
   }
 }
 
 }  // namespace
 
-std::string_view name_of(LedgerPhase phase) {
-  switch (phase) {
-    case LedgerPhase::election: return "election";
-    case LedgerPhase::replication: return "replication";
-    case LedgerPhase::commit: return "commit";
-    case LedgerPhase::apply: return "apply";
-    case LedgerPhase::durability: return "durability";
-    case LedgerPhase::rotation: return "rotation";
-    case LedgerPhase::recovery: return "recovery";
-    case LedgerPhase::reads: return "reads";
-    case LedgerPhase::snapshot: return "snapshot";
-    case LedgerPhase::merge: return "merge";
-    case LedgerPhase::install: return "install";
-    case LedgerPhase::repair: return "repair";
-    case LedgerPhase::rest: return "rest";
-  }
-  return "?";
-}
-
 void LedgerCounts::add(const LedgerCounts& other) {
-  for (std::size_t fault = 0; fault < kLedgerClasses; ++fault) {
+  for (std::size_t fault = 0; fault < kFiredCount; ++fault) {
     for (std::size_t phase = 0; phase < kLedgerPhases; ++phase) {
       pairs[fault][phase] += other.pairs[fault][phase];
     }
@@ -147,35 +106,26 @@ void LedgerCounts::add(const LedgerCounts& other) {
 // A fault counts for the phases before it, because a crashed node has none.
 void Ledger::event(const World& world, const StepRecord& record) {
   note_reads(world, record);
-  FiredFaults of_event;
-  count_fault(record.what, of_event);
-  FiredFaults of_counters;
-  add_counters(world, of_counters);
-  Counts came = as_array(of_event);
-  const Counts counted = as_array(of_counters);
-  bool any = false;
-  for (std::size_t at = 0; at < kLedgerClasses; ++at) {
-    came[at] += counted[at] - counted_[at];
-    any |= came[at] != 0;
-  }
+  FiredFaults came{};
+  count_fault(record.what, came);
+  FiredFaults counted{};
+  add_counters(world, counted);
+  for (std::size_t at = 0; at < kFiredCount; ++at) came[at] += counted[at] - counted_[at];
   counted_ = counted;
-  if (any) add(came, record.node);
+  if (came != FiredFaults{}) add(came, record.node);
   before_.resize(world.size() + 1);
   if (record.node.nobody()) return;
-  before_[record.node.value] = phases_of(world, record.node, world.leader());
+  before_[record.node.value] = phases_of(world, record.node);
 }
 
-void Ledger::add(const std::array<u64, kLedgerClasses>& came, NodeId hit) {
+void Ledger::add(const FiredFaults& came, NodeId hit) {
   Phases phases{};
   for (u32 id = 1; id < before_.size(); ++id) {
-    if (!hit.nobody() && hit.value != id) continue;
-    for (std::size_t phase = 0; phase < kLedgerPhases; ++phase) {
-      phases[phase] = phases[phase] || before_[id][phase];
-    }
+    if (hit.nobody() || hit.value == id) phases |= before_[id];
   }
-  if (readers_ > 0) set(phases, LedgerPhase::reads);
-  if (std::ranges::none_of(phases, [](bool in) { return in; })) set(phases, LedgerPhase::rest);
-  for (std::size_t fault = 0; fault < kLedgerClasses; ++fault) {
+  if (std::ranges::count(reading_, true) != 0) set(phases, LedgerPhase::reads);
+  if (phases.none()) set(phases, LedgerPhase::rest);
+  for (std::size_t fault = 0; fault < kFiredCount; ++fault) {
     for (std::size_t phase = 0; phase < kLedgerPhases; ++phase) {
       if (phases[phase]) counts_.pairs[fault][phase] += came[fault];
     }
@@ -185,9 +135,7 @@ void Ledger::add(const std::array<u64, kLedgerClasses>& came, NodeId hit) {
 void Ledger::note_reads(const World& world, const StepRecord& record) {
   const auto mark = [&](u32 client, bool reads) {
     if (client >= reading_.size()) reading_.resize(client + 1);
-    if (reading_[client] == reads) return;
     reading_[client] = reads;
-    reads ? readers_ += 1 : readers_ -= 1;
   };
   if (const auto* invoked = std::get_if<Invoked>(&record.what)) {
     const History& history = world.history();
@@ -201,11 +149,11 @@ void Ledger::note_reads(const World& world, const StepRecord& record) {
 }
 
 std::vector<std::string> never_hit(const LedgerCounts& counts) {
-  const auto names = class_names();
   std::vector<std::string> never;
   for_each_expected([&](std::size_t fault, std::size_t phase) {
     if (counts.pairs[fault][phase] != 0) return;
-    never.push_back(fmt::format("{} x {}", names[fault], name_of(static_cast<LedgerPhase>(phase))));
+    never.push_back(
+        fmt::format("{} x {}", fired_name(fault), name_of(static_cast<LedgerPhase>(phase))));
   });
   std::ranges::move(ways_never_gone(counts.marks), std::back_inserter(never));
   return never;
@@ -230,12 +178,11 @@ std::vector<u64> ledger_row(const LedgerCounts& counts) {
 }
 
 std::string ledger_json(const LedgerCounts& counts, u64 seeds) {
-  const auto names = class_names();
   std::string out;
   trace::JsonWriter json{out};
   json.begin_object().member("seeds", seeds).key("pairs").begin_object();
-  for (std::size_t fault = 0; fault < kLedgerClasses; ++fault) {
-    json.key(names[fault]).begin_object();
+  for (std::size_t fault = 0; fault < kFiredCount; ++fault) {
+    json.key(fired_name(fault)).begin_object();
     for (std::size_t phase = 0; phase < kLedgerPhases; ++phase) {
       json.member(name_of(static_cast<LedgerPhase>(phase)), counts.pairs[fault][phase]);
     }

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <array>
+#include <bitset>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -35,14 +36,13 @@ enum class LedgerPhase : u8 {
   rest,         // none of these
 };
 inline constexpr std::size_t kLedgerPhases = static_cast<std::size_t>(LedgerPhase::rest) + 1;
-std::string_view name_of(LedgerPhase phase);
-
-inline constexpr std::size_t kLedgerClasses = kFieldCount<FiredFaults>;
+SNOWFLK_NAMES(LedgerPhase, election, replication, commit, apply, durability, rotation, recovery,
+              reads, snapshot, merge, install, repair, rest);
 
 /// How often each class of faults (in the order of FiredFaults) hit each phase, and whether the
 /// condition of each mark was seen true and false.
 struct LedgerCounts {
-  std::array<std::array<u64, kLedgerPhases>, kLedgerClasses> pairs{};
+  std::array<std::array<u64, kLedgerPhases>, kFiredCount> pairs{};
   MarkWays marks = MarkWays(all_marks().size());
   void add(const LedgerCounts& other);
   SNOWFLK_STATE(pairs, marks);
@@ -51,23 +51,17 @@ struct LedgerCounts {
 class Ledger final : public Watcher {
  public:
   void event(const World& world, const StepRecord& record) override;
-  void say(const World&, std::string_view) override {}
-  [[nodiscard]] LedgerCounts counts() const {
-    LedgerCounts counts = counts_;
-    counts.marks = marks_.ways();
-    return counts;
-  }
+  [[nodiscard]] LedgerCounts counts() const { return {counts_.pairs, marks_.ways()}; }
 
  private:
-  void add(const std::array<u64, kLedgerClasses>& came, NodeId hit);
+  void add(const FiredFaults& came, NodeId hit);
   void note_reads(const World& world, const StepRecord& record);
 
   LedgerCounts counts_;
   MarkNotes marks_;
-  std::array<u64, kLedgerClasses> counted_{};            // what links and disks have counted so far
-  std::vector<std::array<bool, kLedgerPhases>> before_;  // by node: its phases after its last event
-  std::vector<bool> reading_;                            // by client
-  u32 readers_ = 0;
+  FiredFaults counted_{};                           // what links and disks have counted so far
+  std::vector<std::bitset<kLedgerPhases>> before_;  // by node: its phases after its last event
+  std::vector<bool> reading_;                       // by client
 };
 
 /// What never happened: pairs such as "wipe x reads", if a swarm can draw the class and it can hit

@@ -63,12 +63,10 @@ ClockOptions clock_defaults(u32 form) {
 }
 
 bool is_old_by_default(const Scenario& scenario) {
-  if (scenario.file.find("form") != nullptr) return false;
-  const Value* node = scenario.file.find("node");
-  if (node != nullptr && (node->find("minor") != nullptr || node->find("release") != nullptr)) {
-    return false;
-  }
-  return quiet_options(scenario).node.minor == kOldestMinor;
+  const Value& file = scenario.file;
+  return file.find("form") == nullptr && file.find("node", "minor") == nullptr &&
+         file.find("node", "release") == nullptr &&
+         quiet_options(scenario).node.minor == kOldestMinor;
 }
 
 std::string advice_on_form() {
@@ -86,9 +84,7 @@ std::optional<ParseError> needs_newer_form(const Scenario& scenario) {
   }
   const auto [group, key] = newer_option(options_of(scenario, quiet_options(scenario)));
   if (group.empty()) return std::nullopt;
-  return ParseError{.line = scenario.file.find(group)->find(key)->line,
-                    .path = "$." + group + "." + key,
-                    .text = text};
+  return ParseError{scenario.file.find(group, key)->line, "$." + group + "." + key, text};
 }
 
 }  // namespace snowflk::sim::scenario

@@ -24,24 +24,18 @@ namespace {
 template <class Member>
 constexpr ValueShape shape_of(std::string_view field) {
   // The limits of invalid(), so that the schema has them too.
-  if (field == "clients") return ValueShape{.kind = Kind::integer, .low = 0, .high = 64};
-  if (field == "keys") return ValueShape{.kind = Kind::integer, .low = 1, .high = 100'000};
-  if (field == "pipeline") return ValueShape{.kind = Kind::integer, .low = 1, .high = 1000};
-  if (field == "long_value_bytes") {
-    return ValueShape{.kind = Kind::integer, .low = 0, .high = 1'000'000};
-  }
-  if (field == "upgrade_ahead_max") {
-    return ValueShape{.kind = Kind::integer, .low = 1, .high = kVersionsAway};
-  }
-  if (field == "value_bytes") return ValueShape{.kind = Kind::integer, .low = 0, .high = 60'000};
+  if (field == "clients") return integer_shape(0, 64);
+  if (field == "keys") return integer_shape(1, 100'000);
+  if (field == "pipeline") return integer_shape(1, 1000);
+  if (field == "long_value_bytes") return integer_shape(0, 1'000'000);
+  if (field == "upgrade_ahead_max") return integer_shape(1, kVersionsAway);
+  if (field == "value_bytes") return integer_shape(0, 60'000);
   for (const BoundRow& row : kBoundRows) {
     if (field != row.field.name) continue;
-    return {.kind = Kind::integer,
-            .low = static_cast<i64>(row.least),
-            .high = static_cast<i64>(row.most)};
+    return integer_shape(static_cast<i64>(row.least), static_cast<i64>(row.most));
   }
   if constexpr (std::is_same_v<Member, Duration>) return kDuration;
-  if constexpr (std::is_same_v<Member, bool>) return kFlag;
+  if constexpr (std::is_same_v<Member, bool>) return kBoolean;
   if (field.ends_with("_ppm")) return kShare;
   return kNumber;
 }
@@ -60,8 +54,8 @@ std::string print_default(std::string_view field, const Member& member) {
 }
 
 template <class Options>
-Form options_form(std::string_view name, const Options& defaults = {}) {
-  Form form{.name = name, .keys = {}};
+Form options_form(const Options& defaults) {
+  Form form{.name = Options::kName, .keys = {}};
   const auto add = [&]<class Member>(const Field<Options, Member>& field) {
     form.keys.push_back(Key{.name = key_of_field(field.name),
                             .shape = shape_of<Member>(field.name),
@@ -72,36 +66,30 @@ Form options_form(std::string_view name, const Options& defaults = {}) {
   return form;
 }
 
-/// The keys of `form`, which also name their default in form 1 where that differs.
-Form with_first_defaults(Form form, const Form& first) {
-  for (Key& key : form.keys) {
-    const std::string& older = first.find(key.name)->otherwise;
-    if (older != key.otherwise) key.otherwise += fmt::format(" (form 1: {})", older);
-  }
+Form options_form(const NodeTimes& defaults) {
+  Form form = options_form<NodeTimes>(defaults);
+  form.keys.insert(form.keys.begin(),
+                   Key{.name = "release",
+                       .shape = word_shape(kReleases),
+                       .means = "The release of snowflk that the nodes run",
+                       .otherwise = std::string{kReleases[defaults.minor - kOldestMinor]}});
   return form;
 }
 
-const Form& clock_form() {
-  static const Form kForm = with_first_defaults(options_form("clock", clock_defaults(kNewestForm)),
-                                                options_form("clock", clock_defaults(1)));
-  return kForm;
-}
-
-const Form& node_form() {
-  static const Form kForm = [] {
-    const auto with_defaults = [](const NodeTimes& defaults) {
-      Form form = options_form("node", defaults);
-      form.keys.insert(form.keys.begin(),
-                       Key{.name = "release",
-                           .shape = word_shape(kReleases),
-                           .means = "The release of snowflk that the nodes run",
-                           .otherwise = std::string{kReleases[defaults.minor - kOldestMinor]}});
-      return form;
-    };
-    return with_first_defaults(with_defaults(node_defaults(kNewestForm)),
-                               with_defaults(node_defaults(1)));
+/// The shape of an option group. A key also names its default in form 1, if that differs.
+/// REQUIRES: all calls for one group pass the same defaults.
+template <class Options>
+ValueShape options_shape(const Options& defaults = {}, const Options& in_form_1 = {}) {
+  static const Form kForm = [&] {
+    Form form = options_form(defaults);
+    const Form first = options_form(in_form_1);
+    for (Key& key : form.keys) {
+      const std::string& older = first.find(key.name)->otherwise;
+      if (older != key.otherwise) key.otherwise += fmt::format(" (form 1: {})", older);
+    }
+    return form;
   }();
-  return kForm;
+  return form_shape(kForm);
 }
 
 const Form& start_form() {
@@ -130,10 +118,9 @@ const Form& crash_point_form() {
       .name = "a crash point",
       .keys = {
           {"event", kTerm, "The number of the event that has the effect", true},
-          {"node", ValueShape{.kind = Kind::integer, .low = 1, .high = 9},
-           "The node that has the effect", true},
-          {"at", ValueShape{.kind = Kind::word, .words = moment_words()},
-           "The crash comes right before or after this effect", true},
+          {"node", integer_shape(1, 9), "The node that has the effect", true},
+          {"at", word_shape(moment_words()), "The crash comes right before or after this effect",
+           true},
           {"nth", kTerm, "Which effect of this kind in the event: 1 is the first; 1 if left out"},
           {"keep", kDigits,
            "The power is cut, and this is left of unsynced data, as beside \"power_cut\"; if "
@@ -147,7 +134,7 @@ const Form& fork_form() {
       .name = "a fork",
       .keys = {{"event", kNumber, "The fork comes after this many events", true},
                {"seed", kNumber, "The seed with which random draws start anew", true},
-               {"fault_at", ValueShape{.kind = Kind::integer, .low = 1, .high = 9},
+               {"fault_at", integer_shape(1, 9),
                 "A random fault is then aimed at this node, if the world has it"}}};
   return kForm;
 }
@@ -156,7 +143,7 @@ const Form& priorities_form() {
   static const Form kForm{
       .name = "priorities",
       .keys = {
-          {"depth", ValueShape{.kind = Kind::integer, .low = 1, .high = kPriorityDepthMax},
+          {"depth", integer_shape(1, kPriorityDepthMax),
            "One more than the number of times that a priority changes", true},
           {"steps", kTerm, "How many events, from the first on, are ordered by priorities", true},
           {"window", kDuration,
@@ -165,19 +152,12 @@ const Form& priorities_form() {
   return kForm;
 }
 
-template <class Options>
-ValueShape options_shape(std::string_view name) {
-  static const Form kForm = options_form<Options>(name);
-  return form_shape(kForm);
-}
-
 std::vector<Key> with_scope_keys(std::vector<Key> keys) {
   const std::vector<Key> scope{
       {"program", kText, "The command of the nodes that this file tests. Only --node starts it"},
-      {"nodes_min", ValueShape{.kind = Kind::integer, .low = 1, .high = 9},
+      {"nodes_min", integer_shape(1, 9),
        "A swarm of protocol nodes draws no smaller cluster, and shrinking makes none"},
-      {"nodes_max", ValueShape{.kind = Kind::integer, .low = 1, .high = 9},
-       "A swarm of protocol nodes draws no larger cluster"},
+      {"nodes_max", integer_shape(1, 9), "A swarm of protocol nodes draws no larger cluster"},
       {"stage", word_shape(kStageWords),
        "How much a user's Raft must be able to do; everything if left out"},
       {"waive", ValueShape{.kind = Kind::list, .element = &kText},
@@ -197,13 +177,12 @@ const Form& scenario_form() {
       .name = "a scenario",
       .keys = with_scope_keys({
           {"$schema", kText, "The path of docs/scenario.schema.json, for editors"},
-          {"form", ValueShape{.kind = Kind::integer, .low = 1, .high = i64{kNewestForm}},
+          {"form", integer_shape(1, i64{kNewestForm}),
            "Which defaults the nodes have. Write 2 for those of a server of snowflk 0.2. In form "
            "1, the nodes run snowflk 0.1 without snapshots or repair; 1 if left out"},
           {"story", kText, "What happens, in a sentence or two", true},
-          {"nodes", ValueShape{.kind = Kind::integer, .low = 1, .high = 9},
-           "The number of nodes; 3 if left out"},
-          {"seed", ValueShape{.kind = Kind::integer, .low = 0, .high = INT64_MAX},
+          {"nodes", integer_shape(1, 9), "The number of nodes; 3 if left out"},
+          {"seed", integer_shape(0, INT64_MAX),
            "The seed when the command line gives none; 1 if left out"},
           {"swarm", kBoolean, "The seed draws all options that this file does not set"},
           {"mode", word_shape(kModeWords),
@@ -211,7 +190,7 @@ const Form& scenario_form() {
            "cluster must recover from (swarm); or more than that, where only safety is checked "
            "(beyond). With protocol, the nodes run Raft alone, also without a swarm. swarm if left "
            "out"},
-          {"generator", ValueShape{.kind = Kind::integer, .low = 1, .high = i64{kGeneratorVersion}},
+          {"generator", integer_shape(1, i64{kGeneratorVersion}),
            "The version of the generator that draws a swarm; the newest if left out"},
           {"by_hand", kByHand, "What happens only when the script says so"},
           {"recorded", kBoolean,
@@ -230,14 +209,16 @@ const Form& scenario_form() {
            "In the end all faults stop, and the cluster must converge; true if left out"},
           {"converge_within", kDuration, "How long it may take to converge", false,
            snowflk::print(WorldOptions{}.converge_within)},
-          {"network", options_shape<NetworkOptions>("network"), "Delays and faults of the network"},
-          {"disk", options_shape<DiskOptions>("disk"), "Times and faults of the disks"},
-          {"clock", form_shape(clock_form()), "How wrong the nodes' clocks are"},
-          {"faults", options_shape<FaultOptions>("faults"),
+          {"network", options_shape<NetworkOptions>(), "Delays and faults of the network"},
+          {"disk", options_shape<DiskOptions>(), "Times and faults of the disks"},
+          {"clock", options_shape(clock_defaults(kNewestForm), clock_defaults(1)),
+           "How wrong the nodes' clocks are"},
+          {"faults", options_shape<FaultOptions>(),
            "Faults that come by themselves: mean intervals, where 0s means never"},
-          {"workload", options_shape<WorkloadOptions>("workload"),
+          {"workload", options_shape<WorkloadOptions>(),
            "What clients do by themselves; there are no clients if left out"},
-          {"node", form_shape(node_form()), "The options of the nodes"},
+          {"node", options_shape(node_defaults(kNewestForm), node_defaults(1)),
+           "The options of the nodes"},
           {"start", ValueShape{.kind = Kind::by_node, .element = &kStartShape},
            "The terms, votes and logs with which these nodes start; the others start empty"},
           {"versions", kVersionOfNode,

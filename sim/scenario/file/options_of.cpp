@@ -47,13 +47,12 @@ void apply_duration(const Value& file, std::string_view key, Duration& member) {
 }
 
 bool said(const Value& file, std::string_view group, std::string_view key) {
-  const Value* object = file.find(group);
-  return object != nullptr && object->find(key) != nullptr;
+  return file.find(group, key) != nullptr;
 }
 
 void apply_release(const Value& file, NodeTimes& node) {
   if (!said(file, "node", "release")) return;
-  const std::string_view name = file.find("node")->find("release")->text;
+  const std::string_view name = file.find("node", "release")->text;
   node.minor =
       kOldestMinor + static_cast<u32>(std::ranges::find(kReleases, name) - kReleases.begin());
 }
@@ -89,21 +88,15 @@ void fit_times(const Value& file, NodeTimes& node) {
   const bool min = said(file, "node", "election_timeout_min");
   const bool max = said(file, "node", "election_timeout_max");
   const bool heartbeat = said(file, "node", "heartbeat_interval");
-  if (!min && max) {
-    node.election_timeout_min = std::min(node.election_timeout_min, node.election_timeout_max);
+  Duration& least = node.election_timeout_min;
+  Duration& most = node.election_timeout_max;
+  if (!min && max) least = std::min(least, most);
+  if (!min && heartbeat && least <= node.heartbeat_interval) {
+    least = node.heartbeat_interval * 3;
+    if (max) least = std::min(least, most);
   }
-  if (!min && heartbeat && node.election_timeout_min <= node.heartbeat_interval) {
-    node.election_timeout_min = node.heartbeat_interval * 3;
-    if (max) {
-      node.election_timeout_min = std::min(node.election_timeout_min, node.election_timeout_max);
-    }
-  }
-  if (!max && node.election_timeout_max < node.election_timeout_min) {
-    node.election_timeout_max = node.election_timeout_min * 2;
-  }
-  if (!heartbeat && node.heartbeat_interval >= node.election_timeout_min) {
-    node.heartbeat_interval = Duration{node.election_timeout_min.value / 3};
-  }
+  if (!max && most < least) most = least * 2;
+  if (!heartbeat && node.heartbeat_interval >= least) node.heartbeat_interval = least / 3;
 }
 
 void fit_sizes(const Value& file, NodeTimes& node) {

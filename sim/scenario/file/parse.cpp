@@ -29,11 +29,9 @@ std::optional<ParseError> check_head(const Value& file, Names& names) {
   if (file.kind != ValueKind::object) return check(file, scenario_form(), "$", names);
   // A later form may have keys that this build does not know, so the form is checked first.
   if (const Value* form = file.find("form"); form != nullptr && form->integer > kNewestForm) {
-    return ParseError{
-        .line = form->line,
-        .path = "$.form",
-        .text = fmt::format("form {} needs a newer snowflk: this one reads forms 1 to {}",
-                            form->integer, kNewestForm)};
+    return error_at_key(file, "form",
+                        fmt::format("form {} needs a newer snowflk: this one reads forms 1 to {}",
+                                    form->integer, kNewestForm));
   }
   const Value* nodes = file.find("nodes");
   const bool counted = nodes != nullptr && nodes->kind == ValueKind::integer &&
@@ -61,20 +59,13 @@ void add_versions(const Value& file, Scenario& scenario) {
 
 void add_head(const Value& file, Scenario& scenario) {
   scenario.story = text_member(file, "story");
-  if (const Value* nodes = file.find("nodes")) scenario.nodes = static_cast<u32>(nodes->integer);
-  if (const Value* seed = file.find("seed")) scenario.seed = static_cast<u64>(seed->integer);
+  scenario.nodes = number_member(file, "nodes", scenario.nodes);
+  scenario.seed = number_member(file, "seed", scenario.seed);
   scenario.swarm = flag_of(file, "swarm", false);
-  if (const Value* version = file.find("generator")) {
-    scenario.generator = static_cast<u32>(version->integer);
-  }
+  scenario.generator = number_member(file, "generator", scenario.generator);
   scenario.property = text_member(file, "property");
-  for (const ViolationKind kind :
-       {ViolationKind::safety, ViolationKind::liveness, ViolationKind::linearizability}) {
-    if (text_member(file, "verdict") == name_of(kind)) scenario.verdict = kind;
-  }
-  for (const Mode mode : kModes) {
-    if (text_member(file, "mode") == name_of(mode)) scenario.mode = mode;
-  }
+  scenario.verdict = enum_named<ViolationKind>(text_member(file, "verdict"));
+  scenario.mode = enum_named<Mode>(text_member(file, "mode")).value_or(scenario.mode);
   scenario.heal = flag_of(file, "heal", true);
   scenario.recorded = flag_of(file, "recorded", false);
   scenario.rest_after_steps = flag_of(file, "rest_after_steps", false);
@@ -104,29 +95,23 @@ std::optional<ParseError> unsupported_part(const Scenario& scenario) {
 std::optional<ParseError> wrong_draw(const Value& file, const Scenario& scenario) {
   const std::optional<Mode> fixed = scenario.system().fixed_mode();
   if (fixed && scenario.mode != *fixed) {
-    return ParseError{.line = file.find("mode")->line,
-                      .path = "$.mode",
-                      .text = scenario.user_code->name + " runs only in the mode \"protocol\""};
+    return error_at_key(file, "mode",
+                        scenario.user_code->name + " runs only in the mode \"protocol\"");
   }
   for (const std::string_view key : {"mode", "generator"}) {
-    const Value* value = file.find(key);
-    if (value == nullptr || scenario.swarm) continue;
+    if (file.find(key) == nullptr || scenario.swarm) continue;
     if (key == "mode" && fixed) continue;
-    return ParseError{.line = value->line,
-                      .path = fmt::format("$.{}", key),
-                      .text = fmt::format("\"{}\" needs \"swarm\": true", key)};
+    return error_at_key(file, key, fmt::format("\"{}\" needs \"swarm\": true", key));
   }
   if (draws(scenario.generator, scenario.mode)) return std::nullopt;
-  return ParseError{.line = file.find("generator")->line,
-                    .path = "$.generator",
-                    .text = fmt::format("generator version {} has no mode \"{}\"",
-                                        scenario.generator, name_of(scenario.mode))};
+  return error_at_key(file, "generator",
+                      fmt::format("generator version {} has no mode \"{}\"", scenario.generator,
+                                  name_of(scenario.mode)));
 }
 
 std::optional<ParseError> wrong_release(const Value& file) {
-  const Value* node = file.find("node");
-  const Value* minor = node == nullptr ? nullptr : node->find("minor");
-  if (minor == nullptr || node->find("release") == nullptr) return std::nullopt;
+  const Value* minor = file.find("node", "minor");
+  if (minor == nullptr || file.find("node", "release") == nullptr) return std::nullopt;
   return ParseError{.line = minor->line,
                     .path = "$.node.minor",
                     .text = "\"minor\" cannot stand beside \"release\": both set the same"};
@@ -136,9 +121,8 @@ std::optional<ParseError> add_script(const Value& file, Names& names, Scenario& 
   const Value* script = file.find("script");
   if (script == nullptr) return std::nullopt;
   if (script->kind != ValueKind::list) {
-    return ParseError{.line = script->line,
-                      .path = "$.script",
-                      .text = fmt::format("expected a list, found {}", name_of(script->kind))};
+    return error_at_key(file, "script",
+                        fmt::format("expected a list, found {}", name_of(script->kind)));
   }
   for (std::size_t at = 0; at < script->items.size(); ++at) {
     auto step = parse_step(script->items[at], fmt::format("$.script[{}]", at), names);
@@ -171,9 +155,7 @@ ParseError wrong_together(const Scenario& scenario, const WorldOptions& options,
                       .path = fmt::format("$.start.{}", start->keys[at]),
                       .text = std::move(why)};
   }
-  if (start != nullptr && contradiction_at_start(options)) {
-    return ParseError{.line = start->line, .path = "$.start", .text = std::move(why)};
-  }
+  if (start != nullptr && contradiction_at_start(options)) return error_at_key(file, "start", why);
   const auto wrong_alone = [&](auto group) {
     WorldOptions alone;
     alone.nodes = options.nodes;
@@ -188,10 +170,7 @@ ParseError wrong_together(const Scenario& scenario, const WorldOptions& options,
                                     std::pair{"faults", wrong_alone(&WorldOptions::faults)},
                                     std::pair{"workload", wrong_alone(&WorldOptions::workload)},
                                     std::pair{"node", wrong_alone(&WorldOptions::node)}}) {
-    const Value* group = file.find(name);
-    if (!wrong || group == nullptr) continue;
-    return ParseError{
-        .line = group->line, .path = fmt::format("$.{}", name), .text = std::move(why)};
+    if (wrong && file.find(name) != nullptr) return error_at_key(file, name, std::move(why));
   }
   return ParseError{.line = file.line, .path = "$", .text = std::move(why)};
 }
@@ -231,10 +210,8 @@ std::expected<Scenario, ParseError> parse(std::string_view bytes, const machine:
   if (auto wrong = wrong_draw(*file, scenario)) return std::unexpected(*wrong);
   if (auto wrong = wrong_release(*file)) return std::unexpected(*wrong);
   if (!scenario.property.empty() && !scenario.verdict) {
-    return std::unexpected(ParseError{.line = file->find("property")->line,
-                                      .path = "$.property",
-                                      .text = "\"property\" needs \"verdict\": a run that passes "
-                                              "breaks no property"});
+    return std::unexpected(error_at_key(
+        *file, "property", "\"property\" needs \"verdict\": a run that passes breaks no property"));
   }
   auto deviations = parse_deviations(*file);
   if (!deviations) return std::unexpected(deviations.error());

@@ -11,17 +11,13 @@
 namespace snowflk::sim::scenario {
 namespace {
 
-u64 count_at(const Value* object, std::string_view key, u64 otherwise) {
-  const Value* value = object == nullptr ? nullptr : object->find(key);
-  return value == nullptr ? otherwise : static_cast<u64>(value->integer);
-}
-
 StartingLog starting_log(const Value& state) {
   StartingLog log;
   for (const Value* term : items_of(state.find("log"))) {
     log.entry_terms.push_back(Term{static_cast<u64>(term->integer)});
   }
-  log.term = {count_at(&state, "term", log.entry_terms.empty() ? 0 : log.entry_terms.back().value)};
+  const Term last = log.entry_terms.empty() ? Term{} : log.entry_terms.back();
+  log.term = {number_member(state, "term", last.value)};
   if (const Value* vote = state.find("vote")) log.voted_for = NodeId{node_ref(*vote).number};
   if (const Value* members = state.find("members")) {
     for (std::size_t i = 0; i < members->items.size(); ++i) {
@@ -29,8 +25,9 @@ StartingLog starting_log(const Value& state) {
       log.members[static_cast<u64>(index)] = members->items[i].text;
     }
   }
-  const u64 least = count_at(&state, "snapshot", state.find("learners") != nullptr ? 1 : 0);
-  log.commit_index = {count_at(&state, "commit", least)};
+  const u64 least =
+      number_member<u64>(state, "snapshot", state.find("learners") != nullptr ? 1 : 0);
+  log.commit_index = {number_member<u64>(state, "commit", least)};
   return log;
 }
 
@@ -58,8 +55,9 @@ std::string_view add_learners(const Value& learners, u64 founders, StartingLog& 
 std::optional<ParseError> add_start(const Value& file, Scenario& scenario) {
   const Value* start = file.find("start");
   if (start == nullptr) return std::nullopt;
-  const u64 said = std::min<u64>(count_at(file.find("node"), "founders", 0), scenario.nodes);
-  const u64 founders = said == 0 ? scenario.nodes : said;
+  const Value* given = file.find("node", "founders");
+  const u64 said = given == nullptr ? 0 : static_cast<u64>(given->integer);
+  const u64 founders = said == 0 ? scenario.nodes : std::min<u64>(said, scenario.nodes);
   scenario.start.resize(scenario.nodes);
   for (std::size_t at = 0; at < start->items.size(); ++at) {
     const u32 node = *parse_node_number(start->keys[at]);

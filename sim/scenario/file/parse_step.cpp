@@ -32,10 +32,7 @@ std::optional<ParseError> find_verb(const Value& value, Step& step) {
   }
   if (row != nullptr) step.set_verb(row->verb);
   for (const std::string& key : value.keys) {
-    if (std::ranges::find(keys_of_every_step(), key, &StepKey::name) !=
-        keys_of_every_step().end()) {
-      continue;
-    }
+    if (std::ranges::count(keys_of_every_step(), key, &StepKey::name) != 0) continue;
     if (row == nullptr) return at("", fmt::format("\"{}\" needs a verb", key));
     if (key == row->key.name || row->needs.has(key) || row->may_have.has(key)) continue;
     return at("." + key, fmt::format("\"{}\" cannot stand beside \"{}\"", key, row->key.name));

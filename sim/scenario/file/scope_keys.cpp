@@ -3,42 +3,38 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "sim/base/properties.hpp"
 #include "sim/base/text/printable.hpp"
-#include "sim/check/raft/paper_rules.hpp"
 #include "sim/scenario/syntax/values.hpp"
 #include "snowflk/protocol.hpp"
 
 namespace snowflk::sim::scenario {
 
 std::optional<ParseError> add_scope(const Value& file, Scenario& scenario) {
-  const auto wrong_key = [&](std::string_view key, std::string text) {
-    return ParseError{
-        .line = file.find(key)->line, .path = fmt::format("$.{}", key), .text = std::move(text)};
-  };
-  if (file.find("program") != nullptr && scenario.user_code == nullptr) {
+  if (file.find("program") != nullptr && !scenario.system().program(scenario.user_code)) {
     constexpr std::size_t kShownBytes = 300;
-    return wrong_key("program",
-                     fmt::format("it tests the program `{}`, and a file starts no program: "
-                                 "give the command with --node",
-                                 printable(text_member(file, "program"), kShownBytes)));
+    return error_at_key(file, "program",
+                        fmt::format("it tests the program `{}`, and a file starts no program: "
+                                    "give the command with --node",
+                                    printable(text_member(file, "program"), kShownBytes)));
   }
   for (const std::string_view key : {"nodes_min", "nodes_max", "stage", "waive"}) {
     const std::string why = scenario.system().unsupported_key(key);
-    if (file.find(key) != nullptr && !why.empty()) return wrong_key(key, why);
+    if (file.find(key) != nullptr && !why.empty()) return error_at_key(file, key, why);
   }
   Scope& scope = scenario.scope;
-  if (const Value* least = file.find("nodes_min")) {
-    scope.nodes_min = static_cast<u32>(least->integer);
+  scope.nodes_min = number_member(file, "nodes_min", scope.nodes_min);
+  scope.nodes_max = number_member(file, "nodes_max", scope.nodes_max);
+  if (scope.nodes_max < scope.nodes_min) {
+    return error_at_key(file, "nodes_max", "it is below nodes_min");
   }
-  if (const Value* most = file.find("nodes_max")) scope.nodes_max = static_cast<u32>(most->integer);
-  if (scope.nodes_max < scope.nodes_min) return wrong_key("nodes_max", "it is below nodes_min");
   if (const Value* stage = file.find("stage")) {
     scope.stage =
         static_cast<Stage>(std::ranges::find(kStageWords, stage->text) - kStageWords.begin());
   }
   for (const Value* name : items_of(file.find("waive"))) {
     if (!can_be_waived(name->text)) {
-      return wrong_key("waive", "expected some of " + waivable_properties());
+      return error_at_key(file, "waive", "expected some of " + waivable_properties());
     }
     scope.waived.push_back(name->text);
   }
@@ -49,8 +45,8 @@ std::vector<std::pair<std::string_view, std::string>> scope_members(const Scope&
                                                                     const AnyProtocol* user_code) {
   const Scope all;
   const std::string_view stage = kStageWords[static_cast<std::size_t>(scope.stage)];
-  return {{"program",
-           user_code == nullptr || user_code->command.empty() ? "" : json_text(user_code->command)},
+  const std::string program = system_of(user_code).program(user_code).value_or("");
+  return {{"program", program.empty() ? "" : json_text(program)},
           {"nodes_min", scope.nodes_min == all.nodes_min ? "" : std::to_string(scope.nodes_min)},
           {"nodes_max", scope.nodes_max == all.nodes_max ? "" : std::to_string(scope.nodes_max)},
           {"stage", scope.stage == all.stage ? "" : json_text(stage)},

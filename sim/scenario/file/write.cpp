@@ -20,11 +20,17 @@ namespace {
 /// The members of an object, in the order in which they are added.
 class Members {
  public:
-  void add(std::string_view key, std::string value) {
-    members_.push_back(fmt::format("\"{}\": {}", key, std::move(value)));
+  /// `value` is JSON; if it is empty, the member is omitted.
+  void add(std::string_view key, std::string_view value) {
+    if (!value.empty()) members_.push_back(fmt::format("\"{}\": {}", key, value));
   }
-  [[nodiscard]] std::string object() const {
-    return fmt::format("{{{}}}", fmt::join(members_, ", "));
+  /// The object on one line, or `if_empty`.
+  [[nodiscard]] std::string object(const char* if_empty = "{}") const {
+    return members_.empty() ? if_empty : fmt::format("{{{}}}", fmt::join(members_, ", "));
+  }
+  /// The object as a file, with a line for each member.
+  [[nodiscard]] std::string document() const {
+    return fmt::format("{{\n  {}\n}}\n", fmt::join(members_, ",\n  "));
   }
 
  private:
@@ -48,25 +54,14 @@ std::string value_text(std::string_view field, const Member& member) {
 template <class Options>
 std::string group_text(const Options& options, const Options& quiet) {
   Members members;
-  bool any = false;
-  const auto values = [](const Options& of) {
-    std::vector<std::string> texts;
-    for_each_field(of, [&](std::string_view field, const auto& member) {
-      texts.push_back(value_text(field, member));
-    });
-    return texts;
+  const auto add = [&](std::string_view field, const auto& member, const auto& otherwise) {
+    if (member == otherwise) return;
+    members.add(field == "minor" ? "release" : key_of_field(field), value_text(field, member));
   };
-  const std::vector<std::string> otherwise = values(quiet);
-  std::size_t at = 0;
-  for_each_field(options, [&](std::string_view field, const auto& member) {
-    const std::string text = value_text(field, member);
-    if (text != otherwise[at]) {
-      members.add(field == "minor" ? "release" : key_of_field(field), text);
-      any = true;
-    }
-    at += 1;
+  with_fields<Options>([&](const auto&... field) {
+    (add(field.name, options.*field.member, quiet.*field.member), ...);
   });
-  return any ? members.object() : std::string{};
+  return members.object("");
 }
 
 std::string start_text(const std::vector<StartingLog>& start) {
@@ -123,10 +118,10 @@ std::string write_world(const Scenario& scenario, const WorldOptions& options) {
   base.node.founders = 0;
   if (options.node.founders == 0) base.faults.change_every = Duration{0};
   std::vector<std::string> keys;
-  std::vector<std::string> lines;
+  Members file;
   const auto add = [&](std::string_view key, const std::string& value) {
     keys.emplace_back(key);
-    if (!value.empty()) lines.push_back(fmt::format("  {}: {}", json_text(key), value));
+    file.add(key, value);
   };
   if (const Value* form = scenario.file.find("form")) add("form", json_of(*form));
   add("story", json_text(scenario.story));
@@ -153,15 +148,15 @@ std::string write_world(const Scenario& scenario, const WorldOptions& options) {
     const bool is_written = std::ranges::count(keys, key) != 0 || key == "$schema";
     if (!is_written) add(key, member_text_of(key, scenario.file.items[at]));
   }
-  return fmt::format("{{\n{}\n}}\n", fmt::join(lines, ",\n"));
+  return file.document();
 }
 
 std::string write_step(Step step) {
   Members members;
   Step defaults{step.verb};
   const auto add_if_set = [&](const StepKey& key) {
-    std::string value = write_value(key, step);
-    if (value != write_value(key, defaults)) members.add(key.name, std::move(value));
+    const std::string value = write_value(key, step);
+    if (value != write_value(key, defaults)) members.add(key.name, value);
   };
   for (const StepKey& key : keys_of_every_step()) add_if_set(key);
   if (step.verb == Verb::none) return members.object();
@@ -180,46 +175,39 @@ std::string write(const Scenario& scenario, const WorldOptions& options, std::st
   plain.rest_after_steps = scenario.rest_after_steps;
   plain.under_way = scenario.under_way;
   const WorldOptions quiet = quiet_options(plain);
-  std::vector<std::string> lines;
-  const auto add = [&](std::string_view key, std::string value) {
-    lines.push_back(fmt::format("  \"{}\": {}", key, std::move(value)));
-  };
-  const auto add_group = [&](const auto& group, const auto& otherwise) {
-    const std::string text = group_text(group, otherwise);
-    if (!text.empty()) add(std::remove_cvref_t<decltype(group)>::kName, text);
-  };
-  add("story", json_text(scenario.story));
-  if (const auto mode = options.system->fixed_mode()) add("mode", json_text(name_of(*mode)));
+  Members file;
+  file.add("story", json_text(scenario.story));
+  if (const auto mode = options.system->fixed_mode()) file.add("mode", json_text(name_of(*mode)));
   for (const auto& [key, value] : scope_members(options.scope, options.user_code)) {
-    if (!value.empty()) add(key, value);
+    file.add(key, value);
   }
-  add("nodes", fmt::format("{}", options.nodes));
-  add("seed", fmt::format("{}", options.seed));
-  if (scenario.recorded) add("recorded", "true");
-  if (scenario.rest_after_steps) add("rest_after_steps", "true");
-  if (scenario.under_way) add("under_way", "true");
-  if (!scenario.by_hand.empty()) add("by_hand", json_texts(scenario.by_hand));
-  if (!scenario.heal) add("heal", "false");
+  file.add("nodes", fmt::format("{}", options.nodes));
+  file.add("seed", fmt::format("{}", options.seed));
+  if (scenario.recorded) file.add("recorded", "true");
+  if (scenario.rest_after_steps) file.add("rest_after_steps", "true");
+  if (scenario.under_way) file.add("under_way", "true");
+  if (!scenario.by_hand.empty()) file.add("by_hand", json_texts(scenario.by_hand));
+  if (!scenario.heal) file.add("heal", "false");
   // Without a script, the default duration depends on which groups of options a file has.
-  if (scenario.script.empty()) add("duration", value_text("duration", options.chaos));
+  if (scenario.script.empty()) file.add("duration", value_text("duration", options.chaos));
   if (options.converge_within != quiet.converge_within) {
-    add("converge_within", value_text("converge_within", options.converge_within));
+    file.add("converge_within", value_text("converge_within", options.converge_within));
   }
-  add_group(options.network, quiet.network);
-  add_group(options.disk, quiet.disk);
-  add_group(options.clock, quiet.clock);
-  if (options.workload.clients > 0) add_group(options.workload, WorkloadOptions{});
-  add_group(options.node, quiet.node);
-  if (!scenario.start.empty()) add("start", start_text(scenario.start));
+  file.add("network", group_text(options.network, quiet.network));
+  file.add("disk", group_text(options.disk, quiet.disk));
+  file.add("clock", group_text(options.clock, quiet.clock));
+  if (options.workload.clients > 0) file.add("workload", group_text(options.workload, {}));
+  file.add("node", group_text(options.node, quiet.node));
+  if (!scenario.start.empty()) file.add("start", start_text(scenario.start));
   if (std::ranges::any_of(scenario.versions, [](i64 version) { return version != 0; })) {
-    add("versions", versions_text(scenario.versions));
+    file.add("versions", versions_text(scenario.versions));
   }
   std::vector<std::string> steps;
   steps.reserve(scenario.script.size());
   for (const Step& step : scenario.script) steps.push_back(write_step(step));
-  add("script", script_text(steps));
-  if (!expect.empty()) add("expect", std::string{expect});
-  return fmt::format("{{\n{}\n}}\n", fmt::join(lines, ",\n"));
+  file.add("script", script_text(steps));
+  file.add("expect", expect);
+  return file.document();
 }
 
 }  // namespace snowflk::sim::scenario

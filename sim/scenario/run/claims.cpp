@@ -56,71 +56,40 @@ bool names_a_node(const Claim& claim) { return claim.node.number != 0 || !claim.
 /// Claims about the Raft state of one node.
 Mistake broken_of_raft(const Claim& claim, const RaftView& raft, const std::string& who,
                        const Bindings& bindings) {
-  switch (claim.subject) {
-    case Subject::term:
-      return unequal(fmt::format("the term of {}", who), claim.number, raft.term.value);
-    case Subject::term_min:
-      return less(fmt::format("the term of {}", who), claim.number, raft.term.value);
-    case Subject::term_max:
-      return more(fmt::format("the term of {}", who), claim.number, raft.term.value);
-    case Subject::follows: {
-      const NodeId expected = other_of(claim, bindings);
-      const NodeId found = raft.role == raft::Role::leader ? NodeId{} : raft.leader;
-      if (expected == found) return std::nullopt;
-      return fmt::format("{} follows {}, expected {}", who, node_or_nobody(found),
-                         node_or_nobody(expected));
-    }
-    case Subject::vote: {
-      const NodeId expected = other_of(claim, bindings);
-      const NodeId found = raft.vote;
-      if (expected == found) return std::nullopt;
-      return fmt::format("the vote of {} in term {} went to {}, expected {}", who, raft.term.value,
-                         node_or_nobody(found), node_or_nobody(expected));
-    }
-    case Subject::log: {
-      const std::vector<u64> found = terms_of(*raft.log);
-      if (found == claim.terms) return std::nullopt;
-      return fmt::format("the log of {} has the terms [{}], expected [{}]", who,
-                         fmt::join(found, " "), fmt::join(claim.terms, " "));
-    }
-    case Subject::first_index:
-      return unequal(fmt::format("the first index of {}", who), claim.number,
-                     raft.log->first_index().value);
-    case Subject::last_index:
-      return unequal(fmt::format("the last index of {}", who), claim.number,
-                     raft.log->last_index().value);
-    case Subject::commit:
-      return unequal(fmt::format("the commit index of {}", who), claim.number, raft.commit.value);
-    case Subject::commit_min:
-      return less(fmt::format("the commit index of {}", who), claim.number, raft.commit.value);
-    case Subject::commit_max:
-      return more(fmt::format("the commit index of {}", who), claim.number, raft.commit.value);
-    case Subject::role:
-    case Subject::role_not:
-    case Subject::applied:
-    case Subject::members:
-    case Subject::voters:
-    case Subject::joint:
-    case Subject::leases:
-    case Subject::value:
-    case Subject::value_at:
-    case Subject::state:
-    case Subject::state_at:
-    case Subject::reply:
-    case Subject::outcome:
-    case Subject::leader:
-    case Subject::leaders:
-    case Subject::logs_equal:
-    case Subject::leaders_per_term_max:
-    case Subject::elections_max:
-    case Subject::leaderships_max:
-    case Subject::events_min_at:
-    case Subject::events_max_at:
-    case Subject::events_min:
-    case Subject::events_max: break;
+  if (claim.subject == Subject::log) {
+    const std::vector<u64> found = terms_of(*raft.log);
+    if (found == claim.terms) return std::nullopt;
+    return fmt::format("the log of {} has the terms [{}], expected [{}]", who,
+                       fmt::join(found, " "), fmt::join(claim.terms, " "));
   }
-  SNOWFLK_ASSERT(false);
-  return std::nullopt;
+  const NodeId expected = other_of(claim, bindings);
+  if (claim.subject == Subject::follows) {
+    const NodeId found = raft.role == raft::Role::leader ? NodeId{} : raft.leader;
+    if (expected == found) return std::nullopt;
+    return fmt::format("{} follows {}, expected {}", who, node_or_nobody(found),
+                       node_or_nobody(expected));
+  }
+  if (claim.subject == Subject::vote) {
+    if (expected == raft.vote) return std::nullopt;
+    return fmt::format("the vote of {} in term {} went to {}, expected {}", who, raft.term.value,
+                       node_or_nobody(raft.vote), node_or_nobody(expected));
+  }
+  const struct Comparison {
+    Subject subject;
+    std::string_view name;
+    u64 found;
+    Mistake (*compare)(std::string_view what, u64 expected, u64 found);
+  } comparisons[] = {{Subject::term, "term", raft.term.value, unequal},
+                     {Subject::term_min, "term", raft.term.value, less},
+                     {Subject::term_max, "term", raft.term.value, more},
+                     {Subject::first_index, "first index", raft.log->first_index().value, unequal},
+                     {Subject::last_index, "last index", raft.log->last_index().value, unequal},
+                     {Subject::commit, "commit index", raft.commit.value, unequal},
+                     {Subject::commit_min, "commit index", raft.commit.value, less},
+                     {Subject::commit_max, "commit index", raft.commit.value, more}};
+  const auto* row = std::ranges::find(comparisons, claim.subject, &Comparison::subject);
+  SNOWFLK_ASSERT(row != std::end(comparisons));
+  return row->compare(fmt::format("the {} of {}", row->name, who), claim.number, row->found);
 }
 
 Mistake broken_field(const Claim& claim, const SimNode& node, const std::string& who) {
@@ -180,8 +149,8 @@ Mistake broken_at_node(const Claim& claim, const World& world, const Bindings& b
 
 template <class Visit>
 void for_each_up(const World& world, Visit visit) {
-  for (u32 id = 1; id <= world.size(); ++id) {
-    if (world.is_up(NodeId{id})) visit(NodeId{id});
+  for (const NodeId node : world.nodes()) {
+    if (world.is_up(node)) visit(node);
   }
 }
 
@@ -253,10 +222,8 @@ Mistake broken_leader(const Claim& claim, const World& world, const Bindings& bi
   const NodeId expected = other_of(claim, bindings);
   const NodeId found = world.leader();
   if (found == expected) return std::nullopt;
-  const auto name = [&](NodeId node) {
-    return node.nobody() ? std::string{"nobody"} : bindings.print(node);
-  };
-  return fmt::format("{} leads, expected {}", name(found), name(expected));
+  return fmt::format("{} leads, expected {}", found.nobody() ? "nobody" : bindings.print(found),
+                     expected.nobody() ? "nobody" : bindings.print(expected));
 }
 
 Mistake broken_leaders(const Claim& claim, const World& world, const Bindings& bindings) {
@@ -323,10 +290,6 @@ void Bindings::name_node(std::string_view name, NodeId node) {
   nodes_.emplace_back(name, node);  // The latest last: print() looks for it from there.
 }
 
-void Bindings::name_reply(std::string_view name, OperationId operation) {
-  replies_.emplace_back(name, operation);
-}
-
 NodeId Bindings::node(const NodeRef& reference) const {
   if (reference.number != 0) return NodeId{reference.number};
   const auto found =
@@ -336,7 +299,7 @@ NodeId Bindings::node(const NodeRef& reference) const {
 }
 
 OperationId Bindings::reply(std::string_view name) const {
-  const auto found = std::ranges::find(replies_, name, &decltype(replies_)::value_type::first);
+  const auto found = replies_.find(name);
   SNOWFLK_ASSERT(found != replies_.end());
   return found->second;
 }
@@ -349,12 +312,11 @@ std::string Bindings::print(NodeId node) const {
 }
 
 std::string_view role_of(const World& world, NodeId node) {
-  if (!world.is_up(node)) {
-    return world.host(node).node->phase() == node::Phase::refusing ? "refusing" : "down";
-  }
+  const node::Phase phase = world.host(node).node->phase();
+  if (!world.is_up(node)) return phase == node::Phase::refusing ? "refusing" : "down";
   if (world.is_paused(node)) return "paused";
-  if (world.host(node).node->phase() == node::Phase::refusing) return "refusing";
-  if (world.host(node).node->phase() == node::Phase::waiting) return "waiting";
+  if (phase == node::Phase::refusing) return "refusing";
+  if (phase == node::Phase::waiting) return "waiting";
   const auto raft = world.raft(node);
   return !raft ? "booting" : raft::name_of(raft->role);
 }

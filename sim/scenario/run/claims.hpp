@@ -1,6 +1,7 @@
 // Whether a claim of a scenario holds in a world, and if not, a sentence that says why.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -17,20 +18,18 @@ namespace snowflk::sim::scenario {
 class Bindings {
  public:
   void name_node(std::string_view name, NodeId node);
-  void name_reply(std::string_view name, OperationId operation);
+  void name_reply(std::string_view name, OperationId id) { replies_.emplace(name, id); }
   /// REQUIRES: a number of the cluster, or a name that was given.
   [[nodiscard]] NodeId node(const NodeRef& reference) const;
   /// REQUIRES: a name that was given.
   [[nodiscard]] OperationId reply(std::string_view name) const;
   /// "n2 (old)" with its latest name, or "n2".
   [[nodiscard]] std::string print(NodeId node) const;
-  [[nodiscard]] const std::vector<std::pair<std::string, OperationId>>& replies() const {
-    return replies_;
-  }
+  [[nodiscard]] bool has_reply(std::string_view name) const { return replies_.contains(name); }
 
  private:
   std::vector<std::pair<std::string, NodeId>> nodes_;
-  std::vector<std::pair<std::string, OperationId>> replies_;
+  std::map<std::string, OperationId, std::less<>> replies_;
 };
 
 /// The role or state of `node`: one of kRoleWords.

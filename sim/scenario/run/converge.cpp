@@ -39,7 +39,7 @@ bool leave_out_drawn(RunState& run) {
 
 bool converge(RunState& run) {
   if (run.world.options().safety_only) {
-    run.checks->judged().skip("convergence", SkipReason::beyond_bounds);
+    run.checks->checked().skip("convergence", SkipReason::beyond_bounds);
   }
   if (!leave_out_drawn(run) || !run.world.system().prepare_healing(run)) return false;
   run.say("faults stop: links are joined, and nodes that are down start");

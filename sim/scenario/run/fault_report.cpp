@@ -20,12 +20,11 @@ std::string rounded(Duration span) {
   return fmt::format("{}.{}s", span.value / kSecond, span.value % kSecond * 10 / kSecond);
 }
 
-std::string percent(u32 ppm) { return fmt::format("{}.{:02}%", ppm / 10'000, ppm % 10'000 / 100); }
+std::string percent(u64 ppm) { return fmt::format("{}.{:02}%", ppm / 10'000, ppm % 10'000 / 100); }
 
-std::string strength(std::string_view field, u32 number) {
+std::string strength(std::string_view field, u64 number) {
   return field.ends_with("_ppm") ? percent(number) : fmt::format("{}", number);
 }
-std::string strength(std::string_view, u64 number) { return fmt::format("{}", number); }
 std::string strength(std::string_view, Duration span) { return rounded(span); }
 
 /// Adds the options that bring faults and differ from their defaults.
@@ -51,12 +50,6 @@ constexpr bool is_counted_by_events(FaultClass kind) {
 }
 
 }  // namespace
-
-u64& FiredFaults::operator[](std::size_t place) {
-  static constexpr auto kMembers =
-      with_fields<FiredFaults>([](const auto&... field) { return std::array{field.member...}; });
-  return this->*kMembers[place];
-}
 
 void count_fault(const Happening& what, FiredFaults& fired) {
   using enum FaultClass;
@@ -108,20 +101,17 @@ std::vector<DrawnFault> drawn_faults(const WorldOptions& options) {
   add(options.network, faults);
   add(options.disk, faults);
   add(options.faults, faults);
-  if (options.workload.empty_ppm != 0) {
-    faults.push_back({"empty", percent(options.workload.empty_ppm)});
-  }
-  if (options.workload.loyal_ppm != 0) {
-    faults.push_back({"loyal", percent(options.workload.loyal_ppm)});
-  }
+  const auto add_share = [&](const char* name, u32 ppm) {
+    if (ppm != 0) faults.push_back({name, percent(ppm)});
+  };
+  add_share("empty", options.workload.empty_ppm);
+  add_share("loyal", options.workload.loyal_ppm);
   for (const BoundRow& row : kBoundRows) {
     const u64 bound = options.node.*row.field.member;
     if (bound == kUsualBounds.*row.field.member) continue;
     faults.push_back({std::string{fault_name(row.field.name)}, fmt::format("{}", bound)});
   }
-  if (options.clock.drift_ppm_max != 0) {
-    faults.push_back({"drift", percent(options.clock.drift_ppm_max)});
-  }
+  add_share("drift", options.clock.drift_ppm_max);
   if (options.clock.wall_offset_max != Duration{0}) {
     faults.push_back({"wall_offset", rounded(options.clock.wall_offset_max)});
   }
@@ -170,16 +160,15 @@ std::string phrase_drawn(const WorldOptions& options) {
 }
 
 void add_fired(const FiredFaults& run, FiredFaults& sum) {
-  with_fields<FiredFaults>(
-      [&](const auto&... field) { ((sum.*field.member += run.*field.member), ...); });
+  for (std::size_t at = 0; at < kFiredCount; ++at) sum[at] += run[at];
 }
 
 std::string phrase_fired(const FiredFaults& fired) {
   std::string text;
-  for_each_field(fired, [&](std::string_view field, const u64& times) {
-    if (times != 0) text += fmt::format("{}{}={}", text.empty() ? "" : " ", field, times);
-  });
-  return text.empty() ? "nothing" : text;
+  for (std::size_t at = 0; at < kFiredCount; ++at) {
+    if (fired[at] != 0) text += fmt::format(" {}={}", fired_name(at), fired[at]);
+  }
+  return text.empty() ? "nothing" : text.substr(1);
 }
 
 }  // namespace snowflk::sim::scenario

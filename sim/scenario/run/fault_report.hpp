@@ -6,7 +6,6 @@
 #include <string>
 #include <string_view>
 #include <type_traits>
-#include <utility>
 #include <vector>
 
 #include "core/base/describe.hpp"
@@ -31,29 +30,9 @@ constexpr std::string_view fired_name(std::size_t place) {
   return name_of(static_cast<FaultClass>(place - kOtherFaults.size()));
 }
 
-namespace detail {
-template <std::size_t kPlace>
-struct FiredCount {
-  u64 times = 0;
-};
-template <class Places>
-struct FiredCounts;
-template <std::size_t... kPlaces>
-struct FiredCounts<std::index_sequence<kPlaces...>> : FiredCount<kPlaces>... {};
-}  // namespace detail
-
 /// How often each kind of fault came, whatever brought it about. A crash by a script counts, and so
-/// does each crash of a relapse or a power cut. The members are made from the names above.
-struct FiredFaults : detail::FiredCounts<std::make_index_sequence<kFiredCount>> {
-  static constexpr std::string_view kName = "fired_faults";
-  static constexpr auto fields() {
-    return []<std::size_t... kPlaces>(std::index_sequence<kPlaces...>) {
-      return field_list(
-          Field<FiredFaults, u64>{fired_name(kPlaces), &detail::FiredCount<kPlaces>::times}...);
-    }(std::make_index_sequence<kFiredCount>{});
-  }
-  u64& operator[](std::size_t place);
-};
+/// does each crash of a relapse or a power cut. The index is a fired_place().
+using FiredFaults = std::array<u64, kFiredCount>;
 
 /// Counts the event, if it is a fault that more than one class brings about.
 void count_fault(const Happening& what, FiredFaults& fired);

@@ -18,17 +18,6 @@ bool finish_chaos(RunState& run) {
   return run.world.now() >= end || run.run_for(Duration{(end - run.world.now()).value});
 }
 
-bool final_claims(RunState& run) {
-  for (const Claim& claim : run.scenario->expect) {
-    const auto why = broken(claim, run.world, run.tally, run.bindings);
-    if (!why) continue;
-    run.fail(ViolationKind::safety, "expectation",
-             claim.path + " (line " + std::to_string(claim.line) + "): " + *why);
-    return false;
-  }
-  return true;
-}
-
 /// A scenario with a verdict is a control: a run passes only if it ends in that violation.
 void judge_verdict(RunState& run) {
   const Scenario& scenario = *run.scenario;
@@ -71,27 +60,27 @@ bool do_rest(RunState& run) {
   run.checks->look(run.world);
   if (run.adopt_finding() || !run.world.system().probe_under_faults(run)) return false;
   if ((run.scenario->heal || !as_told) && !converge(run)) return false;
-  return !as_told || final_claims(run);
+  return !as_told || check_claims(run, run.scenario->expect);
 }
 
 }  // namespace
 
-void RunState::tell_touched() {
-  if (!touched_) return;
-  touched_ = false;
-  if (watcher != nullptr) watcher->touched(world);
-}
-
-// Replaces the world by a copy. If the copy lacks some state, or shares it with the original, the
-// run is different from here on.
-void RunState::go_on_from_copy() {
-  if (manner.copied_every == 0 || world_.counters().events % manner.copied_every != 0) return;
-  World copy = world_;
-  world_ = std::move(copy);
+bool check_claims(RunState& run, std::span<const Claim> claims) {
+  for (const Claim& claim : claims) {
+    const auto why = broken(claim, run.world, run.tally, run.bindings);
+    if (!why) continue;
+    run.fail(ViolationKind::safety, "expectation",
+             fmt::format("{} (line {}): {}", claim.path, claim.line, *why));
+    return false;
+  }
+  return true;
 }
 
 bool RunState::advance(VirtualTime limit) {
-  go_on_from_copy();
+  // If the copy lacks some state, or shares it with the original, the run diverges from here on.
+  if (manner.copied_every != 0 && world_.counters().events % manner.copied_every == 0) {
+    world_ = World{world_};
+  }
   const auto record = next(limit, false);
   return record && take_in(*record);
 }
@@ -110,7 +99,7 @@ std::optional<StepRecord> RunState::next(VirtualTime limit, bool ordered) {
     fail(ViolationKind::mistake, std::string{kStopped}, "the explorer ended the run");
     return std::nullopt;
   }
-  tell_touched();
+  if (std::exchange(touched_, false) && watcher != nullptr) watcher->touched(world);
   return ordered ? world_.step_ordered() : world_.step(limit);
 }
 
@@ -178,7 +167,7 @@ void RunState::fail(ViolationKind kind, std::string property, std::string senten
       Violation{.property = std::move(property), .kind = kind, .sentence = std::move(sentence)};
 }
 
-bool RunState::take_trial(Finding finding) {
+bool RunState::take_probe_result(Finding finding) {
   violation = std::move(finding);
   if (!violation || watcher == nullptr) return !violation;
   say("a trial on a copy of this cluster fails; its events are not shown");
@@ -283,7 +272,7 @@ RunResult run_in(const Scenario& scenario, const WorldOptions& options, Watcher*
                    .excuse = std::move(run.excuse),
                    .missed = missed_deviation(run),
                    .search_was_cut = run.checks->search_was_cut(),
-                   .judged = run.checks->judged(),
+                   .judged = run.checks->checked(),
                    .events = run.world.counters().events,
                    .end = run.world.now(),
                    .digest = run.world.digest(),

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "core/base/hash.hpp"
+#include "sim/base/cloned.hpp"
 #include "sim/base/user/user_call.hpp"
 #include "sim/base/violation.hpp"
 #include "sim/check/checks.hpp"
@@ -17,16 +18,12 @@ namespace snowflk::sim::scenario {
 
 /// Sees a run while it goes on, such as a story or a trace. What is passed is borrowed for the
 /// call.
-class Watcher {
+class Watcher : public Polymorphic {
  public:
-  Watcher() = default;
-  Watcher(const Watcher&) = delete;
-  Watcher& operator=(const Watcher&) = delete;
-  virtual ~Watcher() = default;
   /// After every event.
-  virtual void event(const World& world, const StepRecord& record) = 0;
+  virtual void event(const World&, const StepRecord&) {}
   /// The script does something, or the run enters a phase.
-  virtual void say(const World& world, std::string_view text) = 0;
+  virtual void say(const World&, std::string_view /*text*/) {}
   /// Called before an event if the script or the healing changed the world since the last one.
   /// Between two such calls only the world's own steps changed it.
   virtual void touched(const World&) {}
@@ -49,12 +46,8 @@ struct RunState;
 
 /// Looks for other ways that a run could go. It is asked before each event, and may copy the run
 /// and continue the copy.
-class Explorer {
+class Explorer : public Polymorphic {
  public:
-  Explorer() = default;
-  Explorer(const Explorer&) = delete;
-  Explorer& operator=(const Explorer&) = delete;
-  virtual ~Explorer() = default;
   /// The next event happens only if it is due by `limit`; with `ordered`, only if a script ordered
   /// it for now. False: the run ends here, and its violation is kStopped.
   virtual bool before_event(const RunState& run, VirtualTime limit, bool ordered) = 0;
@@ -82,12 +75,12 @@ struct RunResult {
   /// The search for an order of the clients' operations reached its bound, so only the committed
   /// log judged them.
   bool search_was_cut = false;
-  Judged judged;
+  CheckedProperties judged;
   u64 events = 0;
   VirtualTime end;
   Digest digest;
   std::optional<Digest> state;       // of the world at the end, where it was asked for
-  FiredFaults faults;                // how often each happened
+  FiredFaults faults{};              // how often each happened
   std::vector<AnswerCount> answers;  // for each command of a user's type
   std::size_t steps_done = 0;        // of the script, with one that failed
   /// A step has made a fault that a correct cluster need not survive, and that no swarm draws.
@@ -112,7 +105,7 @@ struct RunManner {
   u64 copied_every = 0;     // every N events the run goes on with a copy of its world; 0: never
   bool with_state = false;  // the result has a digest of the state at the end
   bool searches_history = true;  // false: only the log judges the history, which is much faster
-  bool tries_rest = true;        // false: no trial runs on a copy of the cluster
+  bool runs_probes = true;       // false: no trial runs on a copy of the cluster
   bool keeps_digest = true;
   bool copies_to_deviate = false;  // It goes on with a copy at each deviation, as a search does.
 };

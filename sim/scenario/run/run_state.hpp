@@ -23,7 +23,7 @@ struct RunParts {
   Explorer* explorer = nullptr;
   Cloned<Checks> checks;
   Tally tally;
-  FiredFaults fired;
+  FiredFaults fired{};
   Bindings bindings;
   RunManner manner;
   Term named;  // the latest term whose leader a step has named
@@ -119,7 +119,7 @@ struct RunState : RunParts {
   }
   void fail(ViolationKind kind, std::string property, std::string sentence);
   /// Takes the result of a trial on a copy of the world. False: it is a violation.
-  bool take_trial(Finding finding);
+  bool take_probe_result(Finding finding);
   /// The script asks for something impossible, which says nothing about the core. Returns false. If
   /// the step is optional, or the schedule is recorded, it is skipped, and the result is true.
   bool mistake(const Step& step, std::string_view why);
@@ -127,11 +127,9 @@ struct RunState : RunParts {
   bool has_no_effect(const Step& step, std::string_view why);
 
  private:
-  void tell_touched();
   std::optional<StepRecord> next(VirtualTime limit, bool ordered);
   void take_deviations();
   void look_for_crash(const StepRecord& record);
-  void go_on_from_copy();
   bool take_in(const StepRecord& record);
 };
 
@@ -149,6 +147,8 @@ void take_over(RunState& run, const std::vector<std::string>& words);
 void say_logs(RunState& run, std::span<const NodeId> nodes);
 /// For Scenario::comes_to_rest(): runs all events that are not by hand. False as above.
 bool come_to_rest(RunState& run);
+/// Checks that all `claims` hold now. False as above.
+bool check_claims(RunState& run, std::span<const Claim> claims);
 /// Whether all proposals of the script have their answers.
 bool all_answered(const RunState& run);
 /// Whether every crash and failure that the script ordered for a later effect has happened. False

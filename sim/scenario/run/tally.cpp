@@ -6,6 +6,7 @@
 #include <variant>
 
 #include "sim/base/options.hpp"
+#include "sim/base/step_view.hpp"
 #include "sim/scenario/syntax/words.hpp"
 
 namespace snowflk::sim::scenario {
@@ -32,14 +33,10 @@ std::size_t place(const node::Event& event) {
 std::optional<std::size_t> foreign_place(const StepRecord& record) {
   const auto* frame = std::get_if<FrameDelivered>(&record.what);
   if (frame == nullptr || (frame->ahead == 0 && !frame->foreign)) return std::nullopt;
-  for (const node::Event& event : record.effects->events) {
-    const auto* own = std::get_if<node::NodeEvent>(&event);
-    const auto* rejected = own == nullptr ? nullptr : std::get_if<node::FrameRejected>(own);
-    if (rejected == nullptr) continue;
-    if (rejected->fault == wire::FrameFault::kind) return 2;
-    return rejected->fault == wire::FrameFault::version ? std::optional<std::size_t>{3}
-                                                        : std::nullopt;
-  }
+  const auto fault = frame_refusal(record.effects->events);
+  if (fault == wire::FrameFault::kind) return 2;
+  if (fault == wire::FrameFault::version) return 3;
+  if (fault) return std::nullopt;
   return frame->ahead > 0 ? 0 : 1;
 }
 
@@ -54,9 +51,7 @@ void Tally::observe(const StepRecord& record) {
   if (const auto of_versions = foreign_place(record)) add(kOfNodes + *of_versions);
   for (const node::Event& event : record.effects->events) {
     add(place(event));
-    const auto* of_raft = std::get_if<raft::Event>(&event);
-    if (of_raft == nullptr) continue;
-    if (const auto* won = std::get_if<raft::BecameLeader>(of_raft)) {
+    if (const auto* won = event_if<raft::BecameLeader>(event)) {
       leaders_[won->term.value] |= 1U << (record.node.value - 1);
     }
   }

@@ -38,16 +38,17 @@ ParseError unexpected(const Value& value, const std::string& path, std::string_v
   return error_at(value, path, fmt::format("expected {}, found {}", expected, shown(value)));
 }
 
+Result require(bool holds, const Value& value, const std::string& path, std::string_view expected) {
+  return holds ? Result{} : unexpected(value, path, expected);
+}
+
 Result check_kind(const Value& value, ValueKind kind, const std::string& path) {
-  if (value.kind == kind) return std::nullopt;
-  return unexpected(value, path, name_of(kind));
+  return require(value.kind == kind, value, path, name_of(kind));
 }
 
 Result check_integer(const Value& value, const ValueShape& shape, const std::string& path) {
-  if (value.kind == ValueKind::integer && value.integer >= shape.low &&
-      value.integer <= shape.high) {
-    return std::nullopt;
-  }
+  const bool in_range = value.integer >= shape.low && value.integer <= shape.high;
+  if (value.kind == ValueKind::integer && in_range) return std::nullopt;
   return unexpected(value, path, fmt::format("an integer from {} to {}", shape.low, shape.high));
 }
 
@@ -60,27 +61,10 @@ Result check_share(const Value& value, const std::string& path) {
   return unexpected(value, path, "a share that is a whole number of millionths");
 }
 
-Result check_file(const Value& value, const std::string& path) {
-  if (value.kind == ValueKind::text && bitcask::parse_file_name(value.text)) return std::nullopt;
-  return unexpected(value, path,
-                    "the name of a file of a node, such as \"meta.0\" or "
-                    "\"seg-0000000000000001.log\"");
-}
-
-Result check_digits(const Value& value, const std::string& path) {
-  if (value.kind == ValueKind::text && value.text.find_first_not_of("01") == std::string::npos) {
-    return std::nullopt;
-  }
-  return unexpected(value, path, "digits 0 and 1, such as \"0110\"");
-}
-
 Result check_word(const Value& value, const ValueShape& shape, const std::string& path) {
-  if (value.kind == ValueKind::number && std::ranges::count(shape.words, value.text) != 0) {
+  if (std::ranges::count(shape.words, value.text) != 0) {
+    if (value.kind == ValueKind::text) return std::nullopt;
     return unexpected(value, path, fmt::format("\"{}\" in quotes", value.text));
-  }
-  if (value.kind == ValueKind::text &&
-      std::ranges::find(shape.words, value.text) != shape.words.end()) {
-    return std::nullopt;
   }
   constexpr std::size_t kListedMax = 12;
   const std::string expected = shape.words.size() <= kListedMax
@@ -91,7 +75,8 @@ Result check_word(const Value& value, const ValueShape& shape, const std::string
   return wrong;
 }
 
-/// The messages of a user's Raft take the place of ours.
+/// Depends on the kind of node: a user's message names replace ours, because the syntax tables
+/// are constants that all systems and the JSON Schema share.
 Result check_word_of(std::span<const std::string> messages, const Value& value,
                      const ValueShape& shape, const std::string& path) {
   const bool is_message = shape.words.data() == kMessageWords.data();
@@ -106,10 +91,8 @@ Result check_word_of(std::span<const std::string> messages, const Value& value,
       texts.insert(texts.end(), {"before " + effect, "after " + effect});
     }
   }
-  if (value.kind == ValueKind::text && std::ranges::count(texts, value.text) != 0) {
-    return std::nullopt;
-  }
-  return unexpected(value, path, fmt::format("one of {}", fmt::join(texts, ", ")));
+  const bool is_known = value.kind == ValueKind::text && std::ranges::count(texts, value.text) != 0;
+  return require(is_known, value, path, fmt::format("one of {}", fmt::join(texts, ", ")));
 }
 
 /// Why `text` names no node, or nothing.
@@ -151,12 +134,6 @@ Result check_link(const Value& value, const std::string& path, const Names& name
     if (const auto why = wrong_node(end, names)) return error_at(value, path, *why);
   }
   return std::nullopt;
-}
-
-Result check_place(const Value& value, const std::string& path, const Names& names) {
-  const bool link = value.kind == ValueKind::text && parse_link(value.text).has_value();
-  if (link) return check_link(value, path, names);
-  return check_node(value, ValueShape{.kind = Kind::member}, path, names);
 }
 
 // The recursion is at most as deep as the file is nested: kDepthMax.
@@ -212,11 +189,9 @@ Result check_scalar(const Value& value, const std::string& path) {
     return ParseError{hex.line, path + ".hex",
                       "expected a text with two hexadecimal digits for each byte"};
   }
-  if (value.kind == ValueKind::text || value.kind == ValueKind::integer ||
-      value.kind == ValueKind::null) {
-    return std::nullopt;
-  }
-  return unexpected(value, path, "a text, an integer or null");
+  const bool is_word = value.kind == ValueKind::text || value.kind == ValueKind::integer;
+  return require(is_word || value.kind == ValueKind::null, value, path,
+                 "a text, an integer or null");
 }
 
 }  // namespace
@@ -233,15 +208,21 @@ std::string hint(std::string_view word, std::span<const std::string_view> words)
 
 Result check(const Value& value, const ValueShape& shape, const std::string& path,
              const Names& names) {
+  const bool is_text = value.kind == ValueKind::text;
   switch (shape.kind) {
     case Kind::text: return check_kind(value, ValueKind::text, path);
-    case Kind::file: return check_file(value, path);
-    case Kind::digits: return check_digits(value, path);
+    case Kind::file:
+      return require(
+          is_text && bitcask::parse_file_name(value.text), value, path,
+          R"(the name of a file of a node, such as "meta.0" or "seg-0000000000000001.log")");
+    case Kind::digits:
+      return require(is_text && value.text.find_first_not_of("01") == std::string::npos, value,
+                     path, "digits 0 and 1, such as \"0110\"");
     case Kind::boolean: return check_kind(value, ValueKind::boolean, path);
     case Kind::integer: return check_integer(value, shape, path);
     case Kind::duration:
-      if (value.kind == ValueKind::text && parse_duration(value.text)) return std::nullopt;
-      return unexpected(value, path, "a duration such as \"500ms\" or \"1.5s\"");
+      return require(is_text && parse_duration(value.text), value, path,
+                     "a duration such as \"500ms\" or \"1.5s\"");
     case Kind::share: return check_share(value, path);
     case Kind::word: return check_word_of(names.own_messages, value, shape, path);
     case Kind::scalar: return check_scalar(value, path);
@@ -249,7 +230,9 @@ Result check(const Value& value, const ValueShape& shape, const std::string& pat
     case Kind::node:
     case Kind::member:
     case Kind::voter: return check_node(value, shape, path, names);
-    case Kind::place: return check_place(value, path, names);
+    case Kind::place:
+      if (is_text && parse_link(value.text)) return check_link(value, path, names);
+      return check_node(value, ValueShape{.kind = Kind::member}, path, names);
     case Kind::link: return check_link(value, path, names);
     case Kind::form: return check(value, *shape.form, path, names);
     case Kind::list: return check_list(value, shape, path, names);

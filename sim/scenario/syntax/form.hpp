@@ -46,13 +46,11 @@ enum class Kind : u8 {
 
 struct Form;
 
-inline constexpr std::span<const std::string_view> kNoWords{};
-
 struct ValueShape {
   Kind kind = Kind::text;
   i64 low = 0;
   i64 high = 0;
-  std::span<const std::string_view> words = kNoWords;
+  std::span<const std::string_view> words = {};
   const Form* form = nullptr;
   const ValueShape* element = nullptr;
 };

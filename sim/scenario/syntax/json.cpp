@@ -69,20 +69,16 @@ class Builder {
   explicit Builder(const Position& position) : position_(position) {}
 
   bool null() { return add(ValueKind::null) != nullptr; }
-  bool boolean(bool value) {
-    Value* added = add(ValueKind::boolean);
-    if (added != nullptr) added->boolean = value;
-    return added != nullptr;
-  }
-  bool number_integer(Json::number_integer_t value) { return add_integer(value); }
+  bool boolean(bool value) { return add(ValueKind::boolean, &Value::boolean, value); }
+  bool number_integer(i64 value) { return add(ValueKind::integer, &Value::integer, value); }
   bool number_unsigned(Json::number_unsigned_t value) {
-    if (value <= static_cast<u64>(INT64_MAX)) return add_integer(static_cast<i64>(value));
-    return add_text(ValueKind::number, fmt::format("{}", value));
+    if (value <= static_cast<u64>(INT64_MAX)) return number_integer(static_cast<i64>(value));
+    return add(ValueKind::number, &Value::text, fmt::format("{}", value));
   }
   bool number_float(Json::number_float_t, const std::string& written) {
-    return add_text(ValueKind::number, written);
+    return add(ValueKind::number, &Value::text, written);
   }
-  bool string(const std::string& value) { return add_text(ValueKind::text, value); }
+  bool string(const std::string& value) { return add(ValueKind::text, &Value::text, value); }
   bool binary(const Json::binary_t&) { return false; }
   bool start_object(std::size_t) { return open(ValueKind::object); }
   bool start_array(std::size_t) { return open(ValueKind::list); }
@@ -111,22 +107,14 @@ class Builder {
   // `open_` points only to open containers. No list grows while one of its items is open, so these
   // pointers stay valid.
   Value* add(ValueKind kind) {
-    Value value;
+    Value& value = open_.empty() ? root_ : open_.back()->items.emplace_back();
     value.kind = kind;
     value.line = position_.line;
-    if (open_.empty()) {
-      root_ = std::move(value);
-      return &root_;
-    }
-    open_.back()->items.push_back(std::move(value));
-    return &open_.back()->items.back();
+    return &value;
   }
-  bool add_integer(i64 integer) {
-    add(ValueKind::integer)->integer = integer;
-    return true;
-  }
-  bool add_text(ValueKind kind, const std::string& text) {
-    add(kind)->text = text;
+  template <class T>
+  bool add(ValueKind kind, T Value::* member, const T& content) {
+    add(kind)->*member = content;
     return true;
   }
   bool open(ValueKind kind) {
@@ -193,9 +181,17 @@ const Value* Value::find(std::string_view key) const {
   return at < items.size() ? &items[at] : nullptr;
 }
 
+const Value* Value::find(std::string_view group, std::string_view key) const {
+  const Value* object = find(group);
+  return object == nullptr ? nullptr : object->find(key);
+}
+
+ParseError error_at_key(const Value& file, std::string_view key, std::string text) {
+  return {.line = file.find(key)->line, .path = fmt::format("$.{}", key), .text = std::move(text)};
+}
+
 std::expected<Value, ParseError> parse_json(std::string_view text) {
-  const auto is_space = [](char c) { return c == ' ' || c == '\t' || c == '\r' || c == '\n'; };
-  if (std::ranges::all_of(text, is_space)) {
+  if (text.find_first_not_of(" \t\r\n") == std::string_view::npos) {
     return std::unexpected(
         ParseError{.path = {}, .text = "the file is empty; expected a scenario, a JSON object"});
   }

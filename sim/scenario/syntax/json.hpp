@@ -42,7 +42,12 @@ struct Value {
 
   /// The member `key` of an object; null if there is none.
   [[nodiscard]] const Value* find(std::string_view key) const;
+  /// The member `key` of the member `group`; null if either is missing.
+  [[nodiscard]] const Value* find(std::string_view group, std::string_view key) const;
 };
+
+/// An error at a top-level key. REQUIRES: `file` has that key.
+ParseError error_at_key(const Value& file, std::string_view key, std::string text);
 
 /// `text` may be any bytes.
 std::expected<Value, ParseError> parse_json(std::string_view text);

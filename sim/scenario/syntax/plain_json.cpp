@@ -43,60 +43,38 @@ std::optional<ParseError> wrong_encoding(std::string_view file) {
   return std::nullopt;
 }
 
-class Cleaner {
- public:
-  explicit Cleaner(std::string_view file) : text_(file) {}
-
-  std::string run() {
-    for (at_ = 0; at_ < text_.size(); ++at_) {
-      const char c = text_[at_];
-      if (c == '"') {
-        skip_string();
-      } else if (text_.compare(at_, 2, "//") == 0) {
-        blank_until(text_.find('\n', at_));
-        continue;
-      } else if (text_.compare(at_, 2, "/*") == 0) {
-        const std::size_t end = text_.find("*/", at_ + 2);
-        if (end == std::string::npos) break;  // The parser says what it expects instead.
-        blank_until(end + 2);
-        continue;
-      } else if ((c == '}' || c == ']') && comma_ != std::string::npos) {
-        text_[comma_] = ' ';
-      }
-      if (c == ',') {
-        comma_ = at_;
-      } else if (c != ' ' && c != '\t' && c != '\r' && c != '\n') {
-        comma_ = std::string::npos;
-      }
-    }
-    return std::move(text_);
+/// The position of the quote that closes the string at `at`, or one beyond the text.
+std::size_t closing_quote(std::string_view text, std::size_t at) {
+  for (++at; at < text.size() && text[at] != '"'; ++at) {
+    if (text[at] == '\\') ++at;
   }
+  return at;
+}
 
- private:
-  void skip_string() {
-    for (++at_; at_ < text_.size() && text_[at_] != '"'; ++at_) {
-      if (text_[at_] == '\\') ++at_;
-    }
-  }
-  /// Leaves the line ends, and `at_` at the last byte before `end`.
-  void blank_until(std::size_t end) {
-    end = std::min(end, text_.size());
-    for (std::size_t at = at_; at < end; ++at) {
-      if (text_[at] != '\n') text_[at] = ' ';
-    }
-    at_ = end - 1;
-  }
-
-  std::string text_;
-  std::size_t at_ = 0;
-  std::size_t comma_ = std::string::npos;  // with only blanks and comments since
-};
+/// The length of the comment that `text` starts with; 0: there is none; npos: it is unterminated.
+std::size_t comment_size(std::string_view text) {
+  if (text.starts_with("//")) return std::min(text.find('\n'), text.size());
+  if (!text.starts_with("/*")) return 0;
+  const std::size_t end = text.find("*/", 2);
+  return end == std::string_view::npos ? end : end + 2;
+}
 
 }  // namespace
 
 std::expected<std::string, ParseError> plain_json(std::string_view file) {
   if (auto wrong = wrong_encoding(file)) return std::unexpected(*std::move(wrong));
-  return Cleaner{file}.run();
+  std::string text{file};
+  char* comma = nullptr;  // the previous token, if it is a comma
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    const std::size_t comment = comment_size(std::string_view{text}.substr(at));
+    if (comment == std::string_view::npos) break;  // The parser reports it.
+    std::replace_if(&text[at], &text[at + comment], [](char c) { return c != '\n'; }, ' ');
+    if (std::string_view{" \t\r\n"}.contains(text[at])) continue;
+    if ((text[at] == '}' || text[at] == ']') && comma != nullptr) *comma = ' ';
+    comma = text[at] == ',' ? &text[at] : nullptr;
+    if (text[at] == '"') at = closing_quote(text, at);
+  }
+  return text;
 }
 
 }  // namespace snowflk::sim::scenario

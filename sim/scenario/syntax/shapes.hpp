@@ -11,6 +11,10 @@
 namespace snowflk::sim::scenario {
 
 inline constexpr i64 kIndexMax = 1'000'000'000;
+constexpr ValueShape integer_shape(i64 low, i64 high) {
+  return ValueShape{.kind = Kind::integer, .low = low, .high = high};
+}
+
 inline constexpr ValueShape kText{.kind = Kind::text};
 inline constexpr ValueShape kFile{.kind = Kind::file};
 inline constexpr ValueShape kDigits{.kind = Kind::digits};
@@ -23,7 +27,6 @@ inline constexpr ValueShape kVoter{.kind = Kind::voter};
 inline constexpr ValueShape kLink{.kind = Kind::link};
 inline constexpr ValueShape kNumber{.kind = Kind::integer, .low = 0, .high = kIndexMax};
 inline constexpr ValueShape kTerm{.kind = Kind::integer, .low = 1, .high = kIndexMax};
-inline constexpr ValueShape kFlag{.kind = Kind::boolean};
 
 inline constexpr ValueShape kTerms{.kind = Kind::list, .element = &kTerm};
 inline constexpr ValueShape kScalars{.kind = Kind::list, .element = &kScalar};
@@ -38,8 +41,7 @@ inline constexpr ValueShape kMessage{.kind = Kind::word, .words = kMessageWords}
 inline constexpr ValueShape kByHandWord{.kind = Kind::word, .words = kByHandWords};
 inline constexpr ValueShape kByHand{.kind = Kind::list, .element = &kByHandWord};
 
-inline constexpr ValueShape kVersion{
-    .kind = Kind::integer, .low = -kVersionsAway, .high = kVersionsAway};
+inline constexpr ValueShape kVersion = integer_shape(-kVersionsAway, kVersionsAway);
 inline constexpr ValueShape kVersionOfNode{.kind = Kind::by_node, .element = &kVersion};
 inline constexpr ValueShape kRoles{.kind = Kind::some, .element = &kRole};
 inline constexpr ValueShape kRolesOfNode{.kind = Kind::by_node, .element = &kRoles};
@@ -60,8 +62,7 @@ inline constexpr ValueShape kFieldsOfNode{.kind = Kind::by_node, .element = &kFi
 inline constexpr ValueShape kReplies{.kind = Kind::by_reply, .element = &kAnyValue};
 inline constexpr ValueShape kOutcomes{.kind = Kind::by_reply, .element = &kOutcome};
 
-template <std::size_t kCount>
-constexpr ValueShape word_shape(const std::array<std::string_view, kCount>& words) {
+constexpr ValueShape word_shape(std::span<const std::string_view> words) {
   return ValueShape{.kind = Kind::word, .words = words};
 }
 

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/base/describe.hpp"
 #include "sim/scenario/syntax/json.hpp"
 
 namespace snowflk::sim::scenario {
@@ -34,6 +35,20 @@ NodeRef node_ref(const Value& value);
 /// The value of a member of `object`. If there is none: `otherwise`, or an empty text.
 bool flag_of(const Value& object, std::string_view key, bool otherwise);
 std::string text_member(const Value& object, std::string_view key);
+template <class Number>
+Number number_member(const Value& object, std::string_view key, Number otherwise) {
+  const Value* value = object.find(key);
+  return value == nullptr ? otherwise : static_cast<Number>(value->integer);
+}
+
+/// The enumerator with this name, if there is one.
+template <NamedEnum Enum>
+std::optional<Enum> enum_named(std::string_view name) {
+  for (unsigned at = 0; !name.empty() && at <= UINT8_MAX; ++at) {
+    if (name_of(static_cast<Enum>(at)) == name) return static_cast<Enum>(at);
+  }
+  return std::nullopt;
+}
 
 /// The items of a list; or `value` itself, if it is no list. Null has none.
 std::vector<const Value*> items_of(const Value* value);

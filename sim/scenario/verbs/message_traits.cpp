@@ -80,7 +80,9 @@ bool has_traits(Bytes frame, const MessageArgs& wanted) {
 }
 
 std::optional<ParseError> wrong_traits(const StepText& text) {
-  if (!text.names.own_messages.empty()) return std::nullopt;  // Their system checks the keys.
+  // Depends on the kind of node: a user's message may share its name with one of ours. Its
+  // system rejects these keys later, in unsupported_step().
+  if (!text.names.own_messages.empty()) return std::nullopt;
   const auto& wanted = text.step.args<MessageArgs>();
   for (const std::string_view key : kTraitKeys) {
     if (!text.has(key) || may_have(wanted.type, key)) continue;

@@ -86,15 +86,11 @@ constexpr std::array kBesideVerbs{
     StepKey{"wrong_members", kBoolean, field<&RestartArgs::wrong_members>,
             "The nodes are started with another list of members than the cluster has, so each "
             "that has a directory refuses to start"},
-    StepKey{"ppm", ValueShape{.kind = Kind::integer, .low = -50'000, .high = 50'000},
-            field<&ClockArgs::drift_ppm>,
+    StepKey{"ppm", integer_shape(-50'000, 50'000), field<&ClockArgs::drift_ppm>,
             "How many millionths the clock runs fast; negative: slow"},
-    StepKey{"ms",
-            ValueShape{.kind = Kind::integer, .low = -1'000'000'000'000, .high = 1'000'000'000'000},
-            field<&ClockArgs::jump_ms>,
+    StepKey{"ms", integer_shape(-1'000'000'000'000, 1'000'000'000'000), field<&ClockArgs::jump_ms>,
             "How many milliseconds the clock jumps forward; negative: back"},
-    StepKey{"ns", ValueShape{.kind = Kind::integer, .low = -1'000'000, .high = 1'000'000},
-            field<&ClockArgs::jump_ns>,
+    StepKey{"ns", integer_shape(-1'000'000, 1'000'000), field<&ClockArgs::jump_ns>,
             "Nanoseconds that are added to \"ms\"; recorded jumps need them"},
     StepKey{"by", kDuration, field<&ClockArgs::advance>, "How much time passes on the node"},
     StepKey{"operation", word_shape(kFailingWords),
@@ -109,8 +105,7 @@ constexpr std::array kBesideVerbs{
             "A file of the node: \"meta.0\", \"MANIFEST.2\", \"seg-0000000000000001.log\""},
     StepKey{"byte", kNumber, field<&FinishReadArgs::offset, &FailArgs::offset, &DamageArgs::offset>,
             "A byte of the file, or of the entry's payload; 0, the first, if left out"},
-    StepKey{"bytes", ValueShape{.kind = Kind::integer, .low = 1, .high = INT64_MAX},
-            field<&FailArgs::length, &DamageArgs::length>,
+    StepKey{"bytes", integer_shape(1, INT64_MAX), field<&FailArgs::length, &DamageArgs::length>,
             "The length of a damaged range, which otherwise extends to the end of the file. A read "
             "does not fail, but returns only this many bytes"},
     StepKey{"other", kTerm, field<&DamageArgs::other_entry>,
@@ -132,7 +127,7 @@ std::span<const StepKey> keys_beside_verbs() {
     std::vector<StepKey> keys{kBesideVerbs.begin(), kBesideVerbs.end()};
     // Not a constant: moment_words() makes its words.
     keys.push_back(StepKey{
-        "at", ValueShape{.kind = Kind::word, .words = moment_words()}, field<&CrashArgs::trigger>,
+        "at", word_shape(moment_words()), field<&CrashArgs::trigger>,
         "The crash does not come now, but right before or after the next effect of this kind"});
     return keys;
   }();

@@ -34,13 +34,6 @@ std::optional<ParseError> wrong_finish(const StepText& text) {
   return std::nullopt;
 }
 
-/// The error named "no_space" or "io"; nothing if `word` is empty.
-std::optional<bitcask::DiskError> error_of(std::string_view word) {
-  if (word.empty()) return std::nullopt;
-  return word == name_of(bitcask::DiskError::io) ? bitcask::DiskError::io
-                                                 : bitcask::DiskError::no_space;
-}
-
 /// Finishes the oldest operation that fits, first in the log lane. False: none waits.
 bool finish_oldest(RunState& run, const Step& step) {
   const auto& wanted = step.args<FinishArgs>();
@@ -50,7 +43,7 @@ bool finish_oldest(RunState& run, const Step& step) {
     if (task == nullptr) continue;
     if (!wanted.lane.empty() && wanted.lane != name_of(lane)) continue;
     if (!wanted.operation.empty() && wanted.operation != name_of(task->action)) continue;
-    run.controls().finish_disk(node, lane, error_of(wanted.error));
+    run.controls().finish_disk(node, lane, enum_named<bitcask::DiskError>(wanted.error));
     return true;
   }
   return false;
@@ -127,28 +120,18 @@ std::optional<ParseError> wrong_fail(const StepText& text) {
   return std::nullopt;
 }
 
-DiskActionKind action_of(std::string_view word) {
-  for (const DiskActionKind kind :
-       {DiskActionKind::create, DiskActionKind::write, DiskActionKind::sync,
-        DiskActionKind::sync_directory, DiskActionKind::rename, DiskActionKind::unlink,
-        DiskActionKind::read}) {
-    if (name_of(kind) == word) return kind;
-  }
-  SNOWFLK_ASSERT(false);
-  return DiskActionKind::sync;
-}
-
 bool do_fail(RunState& run, const Step& step) {
   const auto& failure = step.args<FailArgs>();
-  const DiskActionKind action = action_of(failure.operation);
+  const auto action = enum_named<DiskActionKind>(failure.operation);
+  SNOWFLK_ASSERT(action.has_value());
   for (const NodeId node : nodes_of(run, step)) {
     if (failure.file.empty() && failure.length == 0) {
-      run.controls().fail_next(node, action);
+      run.controls().fail_next(node, *action);
     } else {
       run.controls().fail_read(node, bitcask::parse_file_name(failure.file), failure.offset,
                                failure.length);
     }
-    run.orders.push_back({.step = &step, .node = node, .trap = {}, .fails = action});
+    run.orders.push_back({.step = &step, .node = node, .trap = {}, .fails = *action});
   }
   return true;
 }

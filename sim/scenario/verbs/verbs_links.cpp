@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/network/cuts.hpp"
 #include "sim/scenario/syntax/shapes.hpp"
 #include "sim/scenario/verbs/verbs.hpp"
 
@@ -18,8 +19,6 @@ NodeOrder order_of(const std::vector<NodeId>& nodes) {
   }
   return order;
 }
-
-u32 bit_of(NodeId node) { return 1U << (node.value - 1); }
 
 ReleaseOrder release_order(const HealArgs& heal) {
   if (heal.order == "kept") return ReleaseOrder::kept;
@@ -48,7 +47,7 @@ bool do_heal(RunState& run, const Step& step) {
 
 bool do_split(RunState& run, const Step& step) {
   u32 side = 0;
-  for (const NodeId node : nodes_of(run, step)) side |= bit_of(node);
+  for (const NodeId node : nodes_of(run, step)) side |= set_of(node);
   run.controls().split(side);
   return true;
 }
@@ -67,10 +66,10 @@ bool do_ring(RunState& run, const Step& step) {
   const std::vector<NodeId> nodes = nodes_of(run, step);
   u32 seen = 0;
   for (const NodeId node : nodes) {
-    if ((seen & bit_of(node)) != 0) {
+    if ((seen & set_of(node)) != 0) {
       return run.mistake(step, fmt::format("{} is in the ring twice", run.bindings.print(node)));
     }
-    seen |= bit_of(node);
+    seen |= set_of(node);
   }
   if (nodes.size() == run.world.size() &&
       run.controls().shape(NetworkShape::ring, order_of(nodes))) {

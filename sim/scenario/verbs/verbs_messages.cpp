@@ -60,12 +60,9 @@ std::optional<ParseError> wrong_give_up(const StepText& text) {
 }
 
 bool do_give_up(RunState& run, const Step& step) {
-  const auto& request = step.args<RequestArgs>();
-  const auto& replies = run.bindings.replies();
-  const auto named =
-      std::ranges::find(replies, request.name, [](const auto& of) { return of.first; });
-  const bool waits = named != replies.end() && run.controls().give_up(named->second);
-  return waits || run.mistake(step, fmt::format("no client waits for \"{}\"", request.name));
+  const std::string& name = step.args<RequestArgs>().name;
+  if (run.bindings.has_reply(name) && run.controls().give_up(run.bindings.reply(name))) return true;
+  return run.mistake(step, fmt::format("no client waits for \"{}\"", name));
 }
 
 // ---- Messages ---------------------------------------------------------------------------------
@@ -165,10 +162,8 @@ bool corrupts_message(const Step& step) {
 }
 
 Spoiling spoiling_of(const MessageArgs& wanted) {
-  const auto word = std::ranges::find(kImpossibleWords, wanted.impossible);
-  const auto kind = static_cast<Impossible>(word - kImpossibleWords.begin() + 1);
   return {.flipped = wanted.flipped_bit,
-          .impossible = word == kImpossibleWords.end() ? Impossible::none : kind};
+          .impossible = enum_named<Impossible>(wanted.impossible).value_or(Impossible::none)};
 }
 
 /// A stream keeps its order, and the order of a client's commands relies on that. So if commands

@@ -15,19 +15,13 @@ namespace {
 
 Unsynced unsynced_of(const CrashArgs& crash) {
   if (!crash.keep.empty()) return Unsynced::chosen;
-  if (crash.unsynced == "lost") return Unsynced::lost;
-  if (crash.unsynced == "kept") return Unsynced::kept;
-  return Unsynced::drawn;
+  return enum_named<Unsynced>(crash.unsynced).value_or(Unsynced::drawn);
 }
 
 u8 under_way_of(const CrashArgs& crash) {
   if (crash.in_flight_lane.empty()) return kAllLanes;
-  u8 lanes = 0;
-  for (const bitcask::Lane lane : {bitcask::Lane::log, bitcask::Lane::background}) {
-    if (crash.in_flight_lane != name_of(lane)) continue;
-    lanes = static_cast<u8>(lanes | 1U << static_cast<unsigned>(lane));
-  }
-  return lanes;
+  const auto lane = enum_named<bitcask::Lane>(crash.in_flight_lane);
+  return lane ? static_cast<u8>(1U << static_cast<unsigned>(*lane)) : u8{0};
 }
 
 void crash_now(RunState& run, const CrashArgs& crash, NodeId node, CrashKind kind) {
@@ -129,21 +123,15 @@ bool do_process(RunState& run, const Step& step) {
 
 // ---- Faults that last -------------------------------------------------------------------------
 
-LastingFault lasting_fault(std::string_view word) {
-  for (unsigned at = 1; at <= kLastingFaultCount; ++at) {
-    if (word == name_of(static_cast<LastingFault>(at))) return static_cast<LastingFault>(at);
-  }
-  SNOWFLK_ASSERT(false);  // The parser refuses other words.
-  return LastingFault::none;
-}
-
 /// A node can be left out only once.
 bool do_leave_out(RunState& run, const Step& step) {
+  const auto fault = enum_named<LastingFault>(step.args<LeaveOutArgs>().fault);
+  SNOWFLK_ASSERT(fault.has_value());  // The parser rejects other words.
   for (const NodeId node : nodes_of(run, step)) {
     if (run.world.is_left_out(node)) {
       return run.mistake(step, fmt::format("{} is left out already", run.bindings.print(node)));
     }
-    run.controls().leave_out(node, lasting_fault(step.args<LeaveOutArgs>().fault));
+    run.controls().leave_out(node, *fault);
     if (!run.settle()) return false;
   }
   return true;

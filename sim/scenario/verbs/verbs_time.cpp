@@ -25,27 +25,18 @@ bool new_leader(const RunState& run) {
 }
 
 // A disk operation, like a message, is not under way while it waits for the script.
-bool disks_idle(const World& world) {
-  for (u32 id = 1; id <= world.size(); ++id) {
-    for (const bitcask::Lane lane : {bitcask::Lane::log, bitcask::Lane::background}) {
-      if (world.host(NodeId{id}).disk.tasks(lane).empty()) continue;
-      if (world.host(NodeId{id}).disk.waiting(lane) == nullptr) return false;
-    }
+bool is_busy(const Host& host) {
+  for (const bitcask::Lane lane : {bitcask::Lane::log, bitcask::Lane::background}) {
+    if (!host.disk.tasks(lane).empty() && host.disk.waiting(lane) == nullptr) return true;
   }
-  return true;
-}
-
-bool any_node_works(const World& world) {
-  return std::ranges::any_of(world.lives().hosts(), [](const Host& host) {
-    return host.running && !host.paused && host.deadline == Instant{0} && !host.is_deadline_held();
-  });
+  return host.running && !host.paused && host.deadline == Instant{0} && !host.is_deadline_held();
 }
 
 bool is_met(const RunState& run, const ConditionArgs& until) {
   if (!until.claims.empty()) return !first_broken(run, until.claims);
   if (until.keyword == "leader") return new_leader(run);
   if (until.keyword == "answered") return all_answered(run);
-  return run.world.idle() && disks_idle(run.world) && !any_node_works(run.world);
+  return run.world.idle() && std::ranges::none_of(run.world.lives().hosts(), is_busy);
 }
 
 std::string awaited(const RunState& run, const ConditionArgs& until) {
@@ -102,13 +93,7 @@ std::vector<NodeId> nodes_of_logs(const RunState& run, const std::vector<Claim>&
 
 bool do_expect(RunState& run, const Step& step) {
   const auto& expected = step.args<ConditionArgs>();
-  for (const Claim& claim : expected.claims) {
-    const auto why = broken(claim, run.world, run.tally, run.bindings);
-    if (!why) continue;
-    run.fail(ViolationKind::safety, "expectation",
-             fmt::format("{} (line {}): {}", claim.path, claim.line, *why));
-    return false;
-  }
+  if (!check_claims(run, expected.claims)) return false;
   if (run.watcher != nullptr) say_logs(run, nodes_of_logs(run, expected.claims));
   return true;
 }

@@ -5,14 +5,14 @@
 namespace snowflk::sim {
 namespace {
 
-std::string_view property_of(raft::Contradiction contradiction) {
+ViolatedProperty property_of(raft::Contradiction contradiction) {
   switch (contradiction) {
     case raft::Contradiction::second_leader_of_a_term: return "election_safety";
     case raft::Contradiction::lacks_a_committed_entry: return "leader_completeness";
     case raft::Contradiction::answers_what_was_not_asked: return "answers_match_questions";
     case raft::Contradiction::leaps_in_terms: return "terms_count_elections";
   }
-  return "?";
+  return "contradictions";
 }
 
 std::string_view words_of(raft::Contradiction contradiction) {
@@ -30,35 +30,27 @@ std::string_view words_of(raft::Contradiction contradiction) {
 
 }  // namespace
 
-Finding Contradictions::observe(const StepView& view) const {
+Finding contradictions(const StepView& view) {
   Finding finding;
   const auto expected = contradiction_in(view.impossible);
   if (expected) view.note_checked("contradictions");
   if (!view.heard_from.nobody()) view.note_checked("answers_match_questions");
   if (!view.heard_from.nobody()) view.note_checked("terms_count_elections");
   bool as_expected = !expected;
-  for_each_event(
-      view, Overloaded{
-                [&](const raft::MessageRefused& refused) {
-                  if (refused.contradiction == expected) as_expected = true;
-                  if (finding || expected) return;
-                  finding = Violation{
-                      .property = std::string(property_of(refused.contradiction)),
-                      .kind = ViolationKind::safety,
-                      .sentence = "node " + text_of(view.node) + " refused a message from node " +
-                                  text_of(refused.from) + " in term " +
-                                  std::to_string(view.term.value) + " at " + text_of(view.at) +
-                                  ": " + std::string(words_of(refused.contradiction))};
-                },
-                [](const auto&) {},
-            });
+  for_each_event(view, [&](const raft::MessageRefused& refused) {
+    if (refused.contradiction == expected) as_expected = true;
+    if (finding || expected) return;
+    finding = violation_of(property_of(refused.contradiction),
+                           "node " + text_of(view.node) + " refused a message from node " +
+                               text_of(refused.from) + " in term " +
+                               std::to_string(view.term.value) + " at " + text_of(view.at) + ": " +
+                               std::string(words_of(refused.contradiction)));
+  });
   if (as_expected) return finding;
-  return Violation{.property = std::string(property_of(*expected)),
-                   .kind = ViolationKind::safety,
-                   .sentence = "node " + text_of(view.node) +
-                               " accepted an impossible message from node " +
-                               text_of(view.heard_from) + " at " + text_of(view.at) + ": " +
-                               std::string(words_of(*expected))};
+  return violation_of(property_of(*expected),
+                      "node " + text_of(view.node) + " accepted an impossible message from node " +
+                          text_of(view.heard_from) + " at " + text_of(view.at) + ": " +
+                          std::string(words_of(*expected)));
 }
 
 }  // namespace snowflk::sim

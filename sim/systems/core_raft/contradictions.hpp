@@ -8,9 +8,6 @@
 
 namespace snowflk::sim {
 
-class Contradictions {
- public:
-  Finding observe(const StepView& view) const;
-};
+Finding contradictions(const StepView& view);
 
 }  // namespace snowflk::sim

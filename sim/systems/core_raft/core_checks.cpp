@@ -39,7 +39,7 @@ void CoreRaftChecks::check_step(const World& /*world*/, const StepView& view) {
   if (!view.events.empty()) {
     keep(commit_restriction_.observe(view));
     check_figure3(view);
-    keep(contradictions_.observe(view));
+    keep(contradictions(view));
     committed_log_.observe(view);
   }
   keep(refinement_.observe(view));

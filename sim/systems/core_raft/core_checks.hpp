@@ -29,7 +29,6 @@ class CoreRaftChecks : public RaftChecks {
   AcknowledgedEntries acknowledged_entries_;
   PreVoteRules pre_vote_rules_;
   CommitRestriction commit_restriction_;
-  Contradictions contradictions_;
   // It runs last: it finds most of what the others find, but their messages name the broken rule.
   Refinement refinement_;
 

@@ -6,8 +6,8 @@
 
 namespace snowflk::sim {
 
-/// The time decides, so a recorded schedule is judged at the same steps as its run. A large node is
-/// copied less often, so the cost of a step does not grow with the data. REQUIRES: a whole node.
+/// The time decides, so a recorded schedule is checked at the same steps as its run. A large node
+/// is copied less often, so the cost of a step does not grow with the data. REQUIRES: a full node.
 inline bool is_drawn_for_copy(const StepView& view, u64 one_in) {
   constexpr u64 kRowsPerCopy = 1024;
   const u64 drawn = mix64(static_cast<u64>(view.at.value) + view.node.value);

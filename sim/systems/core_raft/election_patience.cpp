@@ -11,14 +11,14 @@ Finding ElectionPatience::observe(const StepView& view, bool leader_heard) {
   Finding finding;
   bool refused = false;
   for_each_event(
-      view, Overloaded{[&](const node::Started&) { nodes_[view.node.value - 1].reset(); },
-                       [&](const raft::VoteGranted&) { reset(view, Reason::vote_granted); },
-                       [&](const raft::PreVoteStarted&) {
-                         finding = asks_for_votes(view);
-                         reset(view, Reason::votes_asked);
-                       },
-                       [&](const raft::ElectionStarted&) { reset(view, Reason::votes_asked); },
-                       [&](const raft::MessageRefused&) { refused = true; }, [](const auto&) {}});
+      view, [&](const node::Started&) { nodes_[view.node.value - 1].reset(); },
+      [&](const raft::VoteGranted&) { reset(view, Reason::vote_granted); },
+      [&](const raft::PreVoteStarted&) {
+        finding = asks_for_votes(view);
+        reset(view, Reason::votes_asked);
+      },
+      [&](const raft::ElectionStarted&) { reset(view, Reason::votes_asked); },
+      [&](const raft::MessageRefused&) { refused = true; });
   if (!refused && leader_heard) reset(view, Reason::leader_heard);
   return finding;
 }
@@ -39,13 +39,11 @@ Finding ElectionPatience::asks_for_votes(const StepView& view) const {
     }
     return "";
   }();
-  return Violation{
-      .property = "election_patience",
-      .kind = ViolationKind::liveness,
-      .sentence = fmt::format("node {} asks for votes {} us after {}, by its own clock; its "
-                              "election timeout is {} us at least (seen at {})",
-                              text_of(view.node), (view.clock - since->clock).value / 1'000, what,
-                              timeout_min_.value / 1'000, text_of(view.at))};
+  return violation_of("election_patience",
+                      fmt::format("node {} asks for votes {} us after {}, by its own clock; its "
+                                  "election timeout is {} us at least (seen at {})",
+                                  text_of(view.node), (view.clock - since->clock).value / 1'000,
+                                  what, timeout_min_.value / 1'000, text_of(view.at)));
 }
 
 }  // namespace snowflk::sim

@@ -14,12 +14,9 @@ namespace {
 bool majority_has(const StepView& view, LogIndex index) {
   const raft::Raft* raft = view.raft;
   if (raft == nullptr || raft->role() != raft::Role::leader) return true;  // it has stepped down
-  // Another configuration may have followed the commit. Then `refinement` judges it.
-  if (raft->configuration_index() > index) {
-    bool changed = false;
-    for_each_event(view, Overloaded{[&](const raft::ConfigurationUsed&) { changed = true; },
-                                    [](const auto&) {}});
-    if (changed) return true;
+  // Another configuration may have followed the commit. Then `refinement` checks it.
+  if (raft->configuration_index() > index && has_event<raft::ConfigurationUsed>(view.events)) {
+    return true;
   }
   return raft->configuration().holds_for_majority(
       [&](NodeId voter) { return raft->progress(voter).match_index >= index; });
@@ -35,13 +32,9 @@ Finding ElectionRestriction::observe(const StepView& view) {
         LogEnd{.last_term = request->last_log_term, .last_index = request->last_log_index};
   }
   Finding finding;
-  for_each_event(view, Overloaded{
-                           [&](const raft::VoteGranted& vote) {
-                             finding = granted(
-                                 view, Candidacy{.term = vote.term, .candidate = vote.candidate});
-                           },
-                           [](const auto&) {},
-                       });
+  for_each_event(view, [&](const raft::VoteGranted& vote) {
+    finding = granted(view, Candidacy{.term = vote.term, .candidate = vote.candidate});
+  });
   return finding;
 }
 
@@ -52,39 +45,32 @@ Finding ElectionRestriction::granted(const StepView& view, const Candidacy& cand
   const LogEnd& other = found->second;
   view.note_checked("election_restriction");
   if (other >= own) return std::nullopt;
-  return Violation{.property = "election_restriction",
-                   .kind = ViolationKind::safety,
-                   .sentence = "node " + text_of(view.node) + ", whose log ends with " +
-                               entry_text(own.last_index, own.last_term) + ", voted at " +
-                               text_of(view.at) + " in term " +
-                               std::to_string(candidacy.term.value) + " for node " +
-                               text_of(candidacy.candidate) + ", whose log ends with " +
-                               entry_text(other.last_index, other.last_term)};
+  return violation_of("election_restriction",
+                      "node " + text_of(view.node) + ", whose log ends with " +
+                          entry_text(own.last_index, own.last_term) + ", voted at " +
+                          text_of(view.at) + " in term " + std::to_string(candidacy.term.value) +
+                          " for node " + text_of(candidacy.candidate) + ", whose log ends with " +
+                          entry_text(other.last_index, other.last_term));
 }
 
 Finding CommitRestriction::observe(const StepView& view) {
   Finding finding;
   for_each_event(
-      view, Overloaded{
-                [&](const raft::BecameLeader& leader) { leading_[view.node] = leader.term; },
-                [&](const raft::SteppedDown&) { leading_.erase(view.node); },
-                [&](const node::Started&) { leading_.erase(view.node); },
-                [&](const raft::CommitAdvanced& advanced) {
-                  const auto leads = leading_.find(view.node);
-                  if (leads == leading_.end() || view.log == nullptr || finding) return;
-                  view.note_checked("commit_restriction");
-                  const Term term = view.log->term_at(advanced.commit_index);
-                  if (term == leads->second && majority_has(view, advanced.commit_index)) return;
-                  finding = Violation{
-                      .property = "commit_restriction",
-                      .kind = ViolationKind::safety,
-                      .sentence = "node " + text_of(view.node) + ", the leader of term " +
-                                  std::to_string(leads->second.value) + ", wrongly committed " +
-                                  entry_text(advanced.commit_index, term) + " at " +
-                                  text_of(view.at)};
-                },
-                [](const auto&) {},
-            });
+      view, [&](const raft::BecameLeader& leader) { leading_[view.node] = leader.term; },
+      [&](const raft::SteppedDown&) { leading_.erase(view.node); },
+      [&](const node::Started&) { leading_.erase(view.node); },
+      [&](const raft::CommitAdvanced& advanced) {
+        const auto leads = leading_.find(view.node);
+        if (leads == leading_.end() || view.log == nullptr || finding) return;
+        view.note_checked("commit_restriction");
+        const Term term = view.log->term_at(advanced.commit_index);
+        if (term == leads->second && majority_has(view, advanced.commit_index)) return;
+        finding =
+            violation_of("commit_restriction",
+                         "node " + text_of(view.node) + ", the leader of term " +
+                             std::to_string(leads->second.value) + ", wrongly committed " +
+                             entry_text(advanced.commit_index, term) + " at " + text_of(view.at));
+      });
   return finding;
 }
 
@@ -92,7 +78,7 @@ Finding WholeTermsSkipped::observe(const StepView& view) {
   if (view.role != raft::Role::leader) return std::nullopt;
   const raft::Raft* raft = view.raft;
   if (raft == nullptr || raft->role() != raft::Role::leader) return std::nullopt;
-  Finding finding = judge(view);
+  Finding finding = check(view);
   // An install leads to a new probe, which may wait for its entries from the disk.
   if (peek_kind(view.heard) == wire::kKindOf<wire::InstallSnapshotReply>) {
     probes_.erase({.leader = view.node, .follower = view.heard_from});
@@ -110,7 +96,7 @@ Finding WholeTermsSkipped::observe(const StepView& view) {
 }
 
 // Replies to older probes, and replies that a success has overtaken, change nothing.
-Finding WholeTermsSkipped::judge(const StepView& view) const {
+Finding WholeTermsSkipped::check(const StepView& view) const {
   if (peek_kind(view.heard) != wire::kKindOf<raft::AppendEntriesReply>) return std::nullopt;
   const auto probe = probes_.find({.leader = view.node, .follower = view.heard_from});
   const auto reply = fields_in<raft::AppendEntriesReply>(view.heard);
@@ -128,14 +114,13 @@ Finding WholeTermsSkipped::judge(const StepView& view) const {
   const LogIndex bound = std::max(reply->conflict_index, progress.match_index);
   const LogIndex next_probe = progress.next_index.previous();
   if (next_probe < refused && next_probe <= bound) return std::nullopt;
-  return Violation{
-      .property = "whole_terms_skipped",
-      .kind = ViolationKind::liveness,
-      .sentence = "node " + text_of(view.node) + ", the leader of term " +
-                  std::to_string(view.term.value) + ", probes node " + text_of(view.heard_from) +
-                  " at entry " + std::to_string(next_probe.value) + " next, though their logs " +
-                  "agree at most up to entry " + std::to_string(reply->conflict_index.value) +
-                  " (seen at " + text_of(view.at) + ")"};
+  return violation_of(
+      "whole_terms_skipped",
+      "node " + text_of(view.node) + ", the leader of term " + std::to_string(view.term.value) +
+          ", probes node " + text_of(view.heard_from) + " at entry " +
+          std::to_string(next_probe.value) + " next, though their logs " +
+          "agree at most up to entry " + std::to_string(reply->conflict_index.value) +
+          " (seen at " + text_of(view.at) + ")");
 }
 
 }  // namespace snowflk::sim

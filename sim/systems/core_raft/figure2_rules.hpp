@@ -58,7 +58,7 @@ class WholeTermsSkipped {
     Term term;
     LogIndex prev;
   };
-  [[nodiscard]] Finding judge(const StepView& view) const;
+  [[nodiscard]] Finding check(const StepView& view) const;
 
   FlatMap<Link, Probe> probes_;  // the last one sent
 };

@@ -8,19 +8,17 @@ namespace snowflk::sim {
 
 Finding FreshReadIds::observe(const StepView& view) {
   raft::ReadId& last = last_[view.node.value - 1];
-  if (view.began_anew) {  // A new directory counts its incarnations from 1.
-    for_each_event(view, Overloaded{[&](const node::Started&) { last = {}; }, [](const auto&) {}});
-  }
+  // A new directory counts its incarnations from 1.
+  if (view.began_anew && has_event<node::Started>(view.events)) last = {};
   for (const node::Send& send : view.sends) {
     if (peek_kind(send.frame) != wire::kKindOf<raft::ReadIndex>) continue;
     view.note_checked("fresh_read_ids");
     const auto asked = fields_in<raft::ReadIndex>(send.frame);
     if (!asked || std::exchange(last, asked->read) < asked->read) continue;
-    return Violation{.property = "fresh_read_ids",
-                     .kind = ViolationKind::safety,
-                     .sentence = "node " + text_of(view.node) + " asked for a read index at " +
-                                 text_of(view.at) +
-                                 " with an id that is not higher than its earlier ids"};
+    return violation_of("fresh_read_ids",
+                        "node " + text_of(view.node) + " asked for a read index at " +
+                            text_of(view.at) +
+                            " with an id that is not higher than its earlier ids");
   }
   return std::nullopt;
 }

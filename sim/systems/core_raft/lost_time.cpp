@@ -4,20 +4,15 @@
 
 #include "core/base/assert.hpp"
 #include "core/base/describe.hpp"
-#include "core/node/node.hpp"
 #include "sim/base/frames_seen.hpp"
 
 namespace snowflk::sim {
 namespace {
 
-/// In bytes of payload. A log with less room than this counts as full.
-constexpr u64 kLeastRoom = 4096;
-
-Violation costs_time(const StepView& view, std::string property, const std::string& what) {
-  return Violation{.property = std::move(property),
-                   .kind = ViolationKind::liveness,
-                   .sentence = "node " + text_of(view.node) + " " + what + " at " +
-                               text_of(view.at) + ", in term " + std::to_string(view.term.value)};
+Violation costs_time(const StepView& view, ViolatedProperty property, const std::string& what) {
+  return violation_of(property, "node " + text_of(view.node) + " " + what + " at " +
+                                    text_of(view.at) + ", in term " +
+                                    std::to_string(view.term.value));
 }
 
 template <class T>
@@ -45,27 +40,24 @@ Finding PreVoteRules::observe(const StepView& view) {
   PreVoteState& state = of_node(nodes_, view.node);
   hear(view, state);
   for_each_event(
-      view, Overloaded{
-                [&](const raft::PreVoteStarted& pre_vote) {
-                  state.asked = pre_vote.term;
-                  state.promised = 1U << (view.node.value - 1);
-                },
-                [&](const raft::ElectionStarted& election) {
-                  if (view.told_to_campaign) return;
-                  if (peek_kind(view.heard) == wire::kKindOf<raft::TimeoutNow>) return;
-                  const auto promised = [&](NodeId id) {
-                    return (state.promised >> (id.value - 1) & 1) != 0;
-                  };
-                  const raft::Raft* raft = view.raft;
-                  const bool enough =
-                      raft == nullptr || raft->configuration().holds_for_majority(promised);
-                  view.note_checked("pre_vote_first");
-                  if (election.term == state.asked && enough) return;
-                  finding = costs_time(view, "pre_vote_first",
-                                       "started an election without the promises of a majority");
-                },
-                [](const auto&) {},
-            });
+      view,
+      [&](const raft::PreVoteStarted& pre_vote) {
+        state.asked = pre_vote.term;
+        state.promised = 1U << (view.node.value - 1);
+      },
+      [&](const raft::ElectionStarted& election) {
+        if (view.told_to_campaign) return;
+        if (peek_kind(view.heard) == wire::kKindOf<raft::TimeoutNow>) return;
+        const auto promised = [&](NodeId id) {
+          return (state.promised >> (id.value - 1) & 1) != 0;
+        };
+        const raft::Raft* raft = view.raft;
+        const bool enough = raft == nullptr || raft->configuration().holds_for_majority(promised);
+        view.note_checked("pre_vote_first");
+        if (election.term == state.asked && enough) return;
+        finding = costs_time(view, "pre_vote_first",
+                             "started an election without the promises of a majority");
+      });
   if (!finding && !view.sends.empty()) finding = promised(view, state);
   const raft::Raft* raft = view.raft;
   state.deadline = raft == nullptr ? kNever : raft->deadline();
@@ -114,22 +106,6 @@ Finding MatchIndexRises::observe(const StepView& view) {
                           std::to_string(before.value) + ", but forgot it");
   }
   return std::nullopt;
-}
-
-// ---- Room ------------------------------------------------------------------------------------
-
-// A leader may run out of room at the end of a step, when the next batch is made. So it has one
-// more step to react.
-Finding LeaderHasRoom::observe(const StepView& view) {
-  const raft::Raft* raft = view.raft;
-  const bool full = leads(raft) && view.state->store().out_of_space(kLeastRoom) &&
-                    !raft->configuration().is_only_voter(view.node);
-  const bool before = std::exchange(of_node(without_room_, view.node), full);
-  if (full || (leads(raft) && view.state->store().lacks_space())) {
-    view.note_checked("leader_has_room");
-  }
-  if (!full || !before) return std::nullopt;
-  return costs_time(view, "leader_has_room", "still leads, but has no room for another entry");
 }
 
 }  // namespace snowflk::sim

@@ -47,13 +47,4 @@ class MatchIndexRises {
   OfNodes<Leadership> leaderships_{};
 };
 
-/// A leader whose disk has no room for entries gives way to a node that has room.
-class LeaderHasRoom {
- public:
-  Finding observe(const StepView& view);
-
- private:
-  OfNodes<bool> without_room_{};
-};
-
 }  // namespace snowflk::sim

@@ -1,7 +1,6 @@
-// Rules of transfers, and of who stands for election.
+// When a node must start an election.
 #pragma once
 
-#include <array>
 #include <vector>
 
 #include "sim/base/options.hpp"
@@ -9,21 +8,8 @@
 
 namespace snowflk::sim {
 
-/// TimeoutNow goes only to a voter that has the leader's whole log, and a leader that hands over
-/// appends no command.
-class OrderlyTransfers {
- public:
-  Finding observe(const StepView& view);
-
- private:
-  std::array<Instant, kNodesMax> begun_{};  // the last transfer of each node, by its clock
-};
-
-/// A node that knows of its removal asks for no votes, and neither does a learner.
-Finding removed_stays_out(const StepView& view);
-
 /// Figure 2 and thesis §4.2.2: a voter stands when its election timer ends, and so does a node
-/// whose removal is not committed. It is excused while it stops, has promised a lease, lacks the
+/// whose removal is not committed. It is exempt while it stops, has promised a lease, lacks the
 /// entry that has admitted it, or has a disk that is full or busy.
 class StandsAtTimeout {
  public:

@@ -11,15 +11,14 @@ namespace snowflk::sim {
 namespace {
 
 Violation false_belief(const StepView& view, const char* rule, const std::string& belief) {
-  return {.property = "true_beliefs",
-          .kind = ViolationKind::safety,
-          .sentence = fmt::format("node {} wrongly believes at {} that {}", view.node.value,
+  return violation_of("true_beliefs",
+                      fmt::format("node {} wrongly believes at {} that {}", view.node.value,
                                   text_of(view.at), belief),
-          .rule = rule};
+                      rule);
 }
 
 /// Within the leader's term, the follower's log or snapshot has what the leader counts.
-Finding judge_match(const StepView& view, const Host& peer) {
+Finding check_match(const StepView& view, const Host& peer) {
   const raft::Raft* raft = peer.running ? peer.node->raft() : nullptr;
   if (raft == nullptr || raft->hard_state().current_term != view.term) return std::nullopt;
   if (peer.rolled_back || peer.wiped || peer.disk.counters().lies != 0) {
@@ -33,7 +32,7 @@ Finding judge_match(const StepView& view, const Host& peer) {
                       fmt::format("node {} has stored {}", peer.id.value, entry_text(match, term)));
 }
 
-Finding judge_versions(const World& world, const StepView& view) {
+Finding check_believed_versions(const World& world, const StepView& view) {
   for (const Host& peer : world.lives().hosts()) {
     const u16 believed = view.state->versions().of(peer.id);
     if (believed <= minor_of(world.options().node.minor, peer.newest_version)) continue;
@@ -44,7 +43,7 @@ Finding judge_versions(const World& world, const StepView& view) {
 }
 
 /// A node opens its directory by this list after an install or a repair.
-Finding judge_listing(const StepView& view, const Disk& disk) {
+Finding check_listing(const StepView& view, const Disk& disk) {
   if (!view.state->disk_is_settled() || disk.counters().ordered_errors != 0) return std::nullopt;
   for (const auto& [file, size] : view.state->files()) {
     if (!disk.has(file)) return false_belief(view, "files", "it has " + file_name(file));
@@ -69,10 +68,10 @@ Finding true_beliefs(const World& world, const StepView& view) {
   if (view.raft == nullptr || !view.halt.empty()) return std::nullopt;
   const bool hears_member = view.role == raft::Role::leader && !view.heard.empty() &&
                             view.raft->configuration().has(view.heard_from);
-  if (hears_member) return judge_match(view, world.host(view.heard_from));
+  if (hears_member) return check_match(view, world.host(view.heard_from));
   if (view.state == nullptr || !is_drawn_for_copy(view, 16)) return std::nullopt;
-  const Finding finding = judge_versions(world, view);
-  return finding ? finding : judge_listing(view, world.host(view.node).disk);
+  const Finding finding = check_believed_versions(world, view);
+  return finding ? finding : check_listing(view, world.host(view.node).disk);
 }
 
 }  // namespace snowflk::sim

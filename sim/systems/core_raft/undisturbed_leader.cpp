@@ -12,10 +12,10 @@ Finding UndisturbedLeader::observe(const StepView& view, bool leader_heard) {
   Server& server = servers_[view.node.value - 1];
   bool refused = false;
   for_each_event(
-      view, Overloaded{[&](const node::Started&) { server = Server{}; },
-                       [&](const raft::MessageRefused&) { refused = true; }, [](const auto&) {}});
+      view, [&](const node::Started&) { server = Server{}; },
+      [&](const raft::MessageRefused&) { refused = true; });
   if (view.log == nullptr) return std::nullopt;
-  Finding finding = judge(view, server);
+  Finding finding = check(view, server);
   if (server.term != view.term) server = Server{.term = view.term};
   server.leads = view.role == raft::Role::leader;
   if (!refused && leader_heard) {
@@ -25,7 +25,7 @@ Finding UndisturbedLeader::observe(const StepView& view, bool leader_heard) {
   return finding;
 }
 
-Finding UndisturbedLeader::judge(const StepView& view, const Server& before) const {
+Finding UndisturbedLeader::check(const StepView& view, const Server& before) const {
   if (view.heard.empty()) return std::nullopt;
   const bool hears = before.leads || (before.heard && view.clock - before.heard_at < timeout_min_);
   if (!hears || peek_kind(view.heard) != wire::kKindOf<raft::RequestVote>) return std::nullopt;
@@ -33,16 +33,15 @@ Finding UndisturbedLeader::judge(const StepView& view, const Server& before) con
   if (!message || message->term <= before.term) return std::nullopt;
   view.note_checked("undisturbed_leader");
   if (view.term == before.term) return std::nullopt;
-  return Violation{
-      .property = "undisturbed_leader",
-      .kind = ViolationKind::liveness,
-      .sentence = fmt::format(
+  return violation_of(
+      "undisturbed_leader",
+      fmt::format(
           "node {} left term {} for term {} because node {} asked for its vote, though {} (at {})",
           text_of(view.node), before.term.value, view.term.value, text_of(view.heard_from),
           before.leads ? std::string{"it led"}
                        : fmt::format("it had heard its leader {} us before, by its own clock",
                                      (view.clock - before.heard_at).value / 1'000),
-          text_of(view.at))};
+          text_of(view.at)));
 }
 
 }  // namespace snowflk::sim

@@ -29,7 +29,7 @@ class UndisturbedLeader {
     Instant heard_at{};  // by its own clock
   };
 
-  [[nodiscard]] Finding judge(const StepView& view, const Server& before) const;
+  [[nodiscard]] Finding check(const StepView& view, const Server& before) const;
 
   Duration timeout_min_;
   std::vector<Server> servers_;  // by id - 1

@@ -89,7 +89,8 @@ class FullSystem final : public System {
   [[nodiscard]] bool probe_under_faults(scenario::RunState& run) const override {
     const WorldOptions& options = run.world.options();
     if (!options.node.connection_trial || options.type != &kv::key_value_type()) return true;
-    return !run.manner.tries_rest || run.take_trial(judge_connections(run.world, *run.checks));
+    return !run.manner.runs_probes ||
+           run.take_probe_result(check_connections(run.world, *run.checks));
   }
   [[nodiscard]] bool prepare_healing(scenario::RunState& run) const override {
     return upgrade_given_up(run) && end_older_types(run);
@@ -116,6 +117,12 @@ class FullSystem final : public System {
     return hunt::make_full_coverage();
   }
 
+  [[nodiscard]] std::string unsupported_scope(const Scope& scope) const override {
+    std::string why = System::unsupported_scope(scope);
+    if (!why.empty() || !scope.limits_size()) return why;
+    return "--nodes needs a Raft of yours or protocol nodes; for whole nodes, write a scenario "
+           "with \"swarm\": true and \"nodes\"";
+  }
   [[nodiscard]] std::string unsupported_key(std::string_view key) const override {
     if (key == "snapshot") return {};
     return key.starts_with("nodes") ? "this key needs protocol nodes" : kKeyNeedsUserCode;

@@ -33,7 +33,7 @@ void LightNode::step(const node::Now& now, const node::Input& input, node::Effec
     start(step, incarnation_, booted->entropy);
   }
   const Instant deadline = settle(step);
-  if (const auto state = view()) registers_.go_on(step, *state);
+  if (const auto state = view()) registers_.advance(step, *state);
   effects.deadline = std::min(deadline, registers_.deadline());
   storage_.sync(effects);
   writer_.finish(effects);
@@ -56,9 +56,9 @@ void LightNode::propose(const LightStep& step, const node::ClientRequest& reques
 
 void LightNode::on_events(World& world, Host& host, std::span<const node::Event> events) {
   for (const node::Event& event : events) {
-    if (std::get_if<raft::BecameLeader>(std::get_if<raft::Event>(&event)) != nullptr) {
+    if (event_if<raft::BecameLeader>(event) != nullptr) {
       world.clients().greet_leader(world.schedule());
-    } else if (std::get_if<node::Started>(std::get_if<node::NodeEvent>(&event)) != nullptr) {
+    } else if (event_if<node::Started>(event) != nullptr) {
       host.note_start();
     }
   }

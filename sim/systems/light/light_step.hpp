@@ -1,4 +1,4 @@
-// What the parts of a protocol node borrow for one step.
+// What the parts of a light node borrow for one step.
 #pragma once
 
 #include <string>

@@ -1,6 +1,7 @@
 // What the systems of light nodes share. They have no files, no operator and no versions.
 #pragma once
 
+#include "core/kv/service.hpp"
 #include "sim/base/system.hpp"
 #include "sim/scenario/scenario.hpp"
 
@@ -9,6 +10,9 @@ namespace snowflk::sim {
 class LightSystem : public System {
  public:
   [[nodiscard]] std::optional<Mode> fixed_mode() const override { return Mode::protocol; }
+  [[nodiscard]] bool can_replicate(const machine::Type& type) const override {
+    return &type == &kv::key_value_type();
+  }
   void restrict_options(WorldOptions& options) const override;
   [[nodiscard]] std::optional<std::string> unsupported_option(
       const WorldOptions& options) const override;

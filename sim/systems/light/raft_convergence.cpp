@@ -2,7 +2,7 @@
 
 #include "sim/check/convergence/participants.hpp"
 #include "sim/systems/light/stable_leader.hpp"
-#include "sim/systems/raft/find_rest.hpp"
+#include "sim/systems/raft/await_quiescence.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {
@@ -11,10 +11,10 @@ bool leader_stays(RunState& run, EventId calm_since) {
   constexpr i64 kCalmTimeouts = 4;
   const World& world = run.world;
   if (!leader_must_stay(world, calm_since)) {
-    run.checks->judged().skip("stable_leader", SkipReason::other_faults);
+    run.checks->checked().skip("stable_leader", SkipReason::other_faults);
     return true;
   }
-  run.checks->judged().note("stable_leader");
+  run.checks->checked().note("stable_leader");
   const NodeId leader = world.leader();
   const Term term = world.raft(leader)->term;
   const VirtualTime end = world.now() + world.options().node.election_timeout_max * kCalmTimeouts;
@@ -44,7 +44,7 @@ bool elects_leader(RunState& run, VirtualTime limit) {
     led = why.empty() ? leading_term(world) : Term{};
     if (!run.run_for(world.options().node.heartbeat_interval * 2)) return false;
   }
-  run.checks->judged().note("convergence");
+  run.checks->checked().note("convergence");
   run.say("all follow n" + text_of(world.leader()));
   return true;
 }
@@ -57,12 +57,12 @@ bool light_raft_converges(RunState& run, VirtualTime limit,
   hasten(run.change());
   run.change().hurry_clients(options.node.heartbeat_interval);
   const EventId calm_since{run.world.counters().events};
-  if (!majority_is_possible(run.world)) return find_rest(run, limit) && is_excused(run);
+  if (!majority_is_possible(run.world)) return await_quiescence(run, limit) && has_certificate(run);
   if (options.scope.stage == Stage::elections) {
     return elects_leader(run, limit) && leader_stays(run, calm_since);
   }
   if (!serves(run, limit)) return false;
-  say_rest(run);
+  report_quiescence(run);
   return leader_stays(run, calm_since);
 }
 

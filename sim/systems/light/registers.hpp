@@ -1,5 +1,5 @@
-// The state machine of a protocol node, with the requests that wait for it. It has only GET and a
-// plain SET, which is enough to judge whether a history is linearizable.
+// The state machine of a light node, with the requests that wait for it. It has only GET and a
+// plain SET, which is enough to decide whether a history is linearizable.
 #pragma once
 
 #include <map>
@@ -52,7 +52,7 @@ class Registers {
   void wait(Read read) { reads_.push_back(std::move(read)); }
   void on_outcome(const LightStep& step, const raft::ReadOutcome& outcome);
   /// Applies all committed entries, and answers what can be answered.
-  void go_on(const LightStep& step, const RaftView& raft) {
+  void advance(const LightStep& step, const RaftView& raft) {
     while (applied_ < raft.commit) apply_next(step, *raft.log);
     if (!reads_.empty()) answer_reads(step);
   }

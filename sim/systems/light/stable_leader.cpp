@@ -9,7 +9,7 @@
 namespace snowflk::sim {
 namespace {
 
-/// A message or a sync from before the calm may tell of a later term, or hold up a heartbeat.
+/// A message or a sync from before the calm may reveal a later term, or hold up a heartbeat.
 bool has_stragglers(const World& world, EventId calm_since) {
   return std::ranges::any_of(world.schedule().in_order(), [&](const Pending& pending) {
     return (pending.kind == EventKind::datagram || pending.kind == EventKind::disk_done) &&
@@ -45,11 +45,10 @@ Finding stable_leader(const World& world, NodeId leader, Term term) {
                    : fmt::format("node {} began term {}, {} ms after it last heard from node {}",
                                  by.value, world.raft(by)->term.value,
                                  silence.value / milliseconds(1).value, leader.value);
-  return Violation{
-      .property = "stable_leader",
-      .kind = ViolationKind::liveness,
-      .sentence = fmt::format("node {} led term {} and nothing failed, but {} (at {})",
-                              leader.value, term.value, what, text_of(Instant{world.now().value}))};
+  return violation_of(
+      "stable_leader",
+      fmt::format("node {} led term {} and nothing failed, but {} (at {})", leader.value,
+                  term.value, what, text_of(Instant{world.now().value})));
 }
 
 }  // namespace snowflk::sim

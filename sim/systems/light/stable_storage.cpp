@@ -70,9 +70,9 @@ void StableStorage::on_synced() {
   synced_ = syncing_;
 }
 
-void StableStorage::crash(Unsynced unsynced, bool under_way) {
+void StableStorage::crash(Unsynced unsynced, bool in_flight) {
   if (unsynced == Unsynced::kept) keep_up_to(ticket_);
-  if (unsynced == Unsynced::drawn && under_way) {
+  if (unsynced == Unsynced::drawn && in_flight) {
     keep_up_to(synced_ + crashes_.below(syncing_ - synced_ + 1));
   }
   pending_.clear();

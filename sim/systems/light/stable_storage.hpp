@@ -1,4 +1,4 @@
-// The stable storage of a protocol node: a term, a vote and a log, or the named values of a store,
+// The stable storage of a light node: a term, a vote and a log, or the named values of a store,
 // and the writes that are not durable yet. It has no files. The host's disk only decides how long a
 // sync takes.
 #pragma once
@@ -46,11 +46,11 @@ class StableStorage {
   u64 begin(Write write);
   /// The write is durable at once. It overtakes only writes that change something else.
   void store(Write write);
-  /// Asks for a sync of all writes so far, unless one is under way.
+  /// Asks for a sync of all writes so far, unless one is in flight.
   void sync(node::Effects& effects);
   void on_synced();
-  /// Some first writes survive. Only a sync that was `under_way` leaves a drawn number of them.
-  void crash(Unsynced unsynced, bool under_way);
+  /// Some first writes survive. Only a sync that was `in_flight` leaves a drawn number of them.
+  void crash(Unsynced unsynced, bool in_flight);
   void fork(u64 number) { crashes_.fork(number); }
 
   [[nodiscard]] u64 ticket() const { return ticket_; }

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "sim/check/convergence/serving.hpp"
-#include "sim/systems/raft/find_rest.hpp"
+#include "sim/systems/raft/await_quiescence.hpp"
 
 namespace snowflk::sim::scenario {
 
@@ -15,9 +15,9 @@ bool final_reads(RunState& run, VirtualTime limit) {
     const ReadRound round{run.world};
     const bool soon = run.world.now() < settled;
     run.change().begin_final_reads(std::max(Duration{0}, limit - run.world.now()));
-    if (!find_rest(run, limit)) return false;
-    const Finding finding = round.judge(run.world);
-    if (!options.safety_only) run.checks->judged().note("serving");
+    if (!await_quiescence(run, limit)) return false;
+    const Finding finding = round.check(run.world);
+    if (!options.safety_only) run.checks->checked().note("serving");
     if (!finding) return true;
     if (soon || (round.was_disturbed(run.world) && run.world.now() < limit)) continue;
     run.violation = finding;

@@ -1,11 +1,12 @@
-// The trial that reads each key once more.
+// The probe that reads each key once more.
 #pragma once
 
 #include "sim/scenario/run/run_state.hpp"
 
 namespace snowflk::sim::scenario {
 
-/// The cluster is at rest, so each node that takes part must answer a read. The reads are repeated
+/// The cluster is quiescent, so each node that takes part must answer a read. The reads are
+/// repeated
 /// - if they began soon after the healing: a node that had heard no heartbeat for a while may still
 ///   ask for an election;
 /// - if a node had not yet heard the leader, as right after an install;

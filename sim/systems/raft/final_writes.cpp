@@ -8,7 +8,7 @@
 #include "sim/check/convergence/answered_reads.hpp"
 #include "sim/check/convergence/participants.hpp"
 #include "sim/check/convergence/serving.hpp"
-#include "sim/systems/raft/find_rest.hpp"
+#include "sim/systems/raft/await_quiescence.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {
@@ -33,26 +33,26 @@ bool serves_writes(RunState& run, VirtualTime limit) {
     while (is_in_core(run.world, node) && try_to_write(run, node) != Outcome::ok) {
       if (run.violation) return false;
       if (!majority_is_possible(run.world)) return true;
-      run.violation = judge_failed_write(run.world, node, limit);
+      run.violation = check_failed_write(run.world, node, limit);
       if (run.violation) return false;
     }
   }
-  return find_rest(run, limit);
+  return await_quiescence(run, limit);
 }
 
-bool rests_after_write(RunState& run, VirtualTime limit, bool reports_retry) {
+bool settles_after_write(RunState& run, VirtualTime limit, bool reports_retry) {
   constexpr Duration kPause = milliseconds(20);
   const World& world = run.world;
   Term written;
   Term tried;
-  while (written != leading_term(world) || !unrest_of(run).empty()) {
+  while (written != leading_term(world) || !why_not_converged(run).empty()) {
     const NodeId leader = world.leader();
     const Term term = leading_term(world);
     const bool is_new = !leader.nobody() && is_in_core(world, leader) && term != written;
     if (world.now() >= limit) {
       const std::string idle =
           fmt::format("n{} leads term {} and has committed no new write", leader.value, term.value);
-      return fails_to_converge(run, is_new ? idle : unrest_of(run));
+      return fails_to_converge(run, is_new ? idle : why_not_converged(run));
     }
     if (is_new && std::exchange(tried, term) == term && std::exchange(reports_retry, false)) {
       run.say(kWritesAgain);

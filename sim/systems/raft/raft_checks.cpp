@@ -27,11 +27,11 @@ void RaftChecks::check_figure3(const StepView& view) {
 void RaftChecks::check_history(const World& world, bool searches) {
   const PlainRun plain{world.history(), committed_log_, world.options(), starting_entries_};
   keep(Finding{plain.finding()});
-  if (plain.has_calls()) judged().note("exactly_once");
+  if (plain.has_calls()) checked().note("exactly_once");
   if (std::ranges::count(plain.history().operations(), Outcome::ok, &Operation::outcome) != 0) {
-    judged().note("linearizability");
-    judged().note("acknowledged_survives");
-    if (world.options().workload.pipeline > 1) judged().note("client_order");
+    checked().note("linearizability");
+    checked().note("acknowledged_survives");
+    if (world.options().workload.pipeline > 1) checked().note("client_order");
   }
   check_replies(world, plain, searches);
 }
@@ -43,9 +43,9 @@ void RaftChecks::check_replies(const World& /*world*/, const PlainRun& plain, bo
   HistoryVerdict verdict =
       judge_history(plain.history(), plain.log(), starting_entries_, kSearchLimits);
   if (verdict.search_was_cut) {
-    judged().skip("history_search", SkipReason::search_limit);
+    checked().skip("history_search", SkipReason::search_limit);
   } else if (starting_entries_ == 0) {
-    judged().note("history_search");
+    checked().note("history_search");
   }
   keep(std::move(verdict.finding));
 }

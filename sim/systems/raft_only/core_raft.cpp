@@ -42,18 +42,18 @@ void CoreRaft::on_frame(const LightStep& step, const node::FrameReceived& input)
         }
       },
       frame->body);
-  carry_out(step, std::get_if<wire::AppendEntriesView>(&frame->body));
+  execute(step, std::get_if<wire::AppendEntriesView>(&frame->body));
 }
 
 void CoreRaft::on_deadline(const LightStep& step) {
   raft_.on_deadline(step.now, out_);
-  carry_out(step);
+  execute(step);
 }
 
 void CoreRaft::campaign(const LightStep& step) {
   if (raft_.role() == raft::Role::leader) return;
   raft_.campaign(step.now, out_);
-  carry_out(step);
+  execute(step);
 }
 
 void CoreRaft::propose(const LightStep& step, Bytes command) {
@@ -61,13 +61,13 @@ void CoreRaft::propose(const LightStep& step, Bytes command) {
   const auto index = raft_.propose(step.now, raft::EntryKind::command, size, out_);
   SNOWFLK_ASSERT(index.has_value());
   step.commands.emplace_back(as_text(command));
-  carry_out(step);
+  execute(step);
 }
 
 std::optional<raft::ReadId> CoreRaft::read(const LightStep& step) {
   last_read_.value += 1;
   if (!raft_.read_index(step.now, last_read_, out_)) return std::nullopt;
-  carry_out(step);
+  execute(step);
   return last_read_;
 }
 
@@ -79,7 +79,7 @@ void CoreRaft::settle(const LightStep& step, Registers& registers) {
       continue;
     }
     raft_.on(step.now, message.to, message.message, {}, out_);
-    carry_out(step);
+    execute(step);
   }
   for (const raft::ReadOutcome& outcome : outcomes_) registers.on_outcome(step, outcome);
   outcomes_.clear();
@@ -87,7 +87,7 @@ void CoreRaft::settle(const LightStep& step, Registers& registers) {
 }
 
 // Changes come first, in this order. Messages that depend on them wait until all are durable.
-void CoreRaft::carry_out(const LightStep& step, const wire::AppendEntriesView* received) {
+void CoreRaft::execute(const LightStep& step, const wire::AppendEntriesView* received) {
   if (raft_.hard_state() != written_) {
     written_ = raft_.hard_state();
     step.storage.begin({.hard_state = written_});

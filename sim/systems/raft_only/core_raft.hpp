@@ -1,4 +1,4 @@
-// One incarnation of core/raft in a protocol node, with the durability gate and the frames that a
+// One incarnation of core/raft in a light node, with the durability gate and the frames that a
 // server uses.
 #pragma once
 
@@ -29,7 +29,7 @@ class CoreRaft {
 
  private:
   /// `received`: the AppendEntries that Raft was given, if any.
-  void carry_out(const LightStep& step, const wire::AppendEntriesView* received = nullptr);
+  void execute(const LightStep& step, const wire::AppendEntriesView* received = nullptr);
   void transmit(const LightStep& step, const raft::Outgoing& message);
 
   raft::Raft raft_;

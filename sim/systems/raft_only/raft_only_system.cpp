@@ -4,9 +4,9 @@
 #include "sim/systems/core_raft/core_checks.hpp"
 #include "sim/systems/light/light_system.hpp"
 #include "sim/systems/light/raft_convergence.hpp"
+#include "sim/systems/raft/await_quiescence.hpp"
 #include "sim/systems/raft/final_reads.hpp"
 #include "sim/systems/raft/final_writes.hpp"
-#include "sim/systems/raft/find_rest.hpp"
 #include "sim/systems/raft_only/raft_only_node.hpp"
 
 namespace snowflk::sim {
@@ -18,8 +18,8 @@ bool core_raft_serves(scenario::RunState& run, VirtualTime limit) {
   // and so does a round of heartbeats.
   const bool is_quiescent =
       anybody_is_left_out(run.world)
-          ? rests_after_write(run, limit, false)
-          : run.run_for(options.node.heartbeat_interval * 2) && find_rest(run, limit);
+          ? settles_after_write(run, limit, false)
+          : run.run_for(options.node.heartbeat_interval * 2) && await_quiescence(run, limit);
   return is_quiescent && (options.workload.clients == 0 || final_reads(run, limit));
 }
 

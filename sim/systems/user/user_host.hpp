@@ -31,7 +31,7 @@ class UserHost final : public protocol::Host {
   [[nodiscard]] const std::string& answer() const { return answer_; }
   /// The first index that was written since the last call; 0: none.
   LogIndex take_first_written() { return std::exchange(first_written_, {}); }
-  /// The first wrong call. Its sentence follows "node 2".
+  /// The first wrong call. Its message follows "node 2".
   [[nodiscard]] const std::optional<Violation>& objection() const { return objection_; }
   [[nodiscard]] const State& state() const { return state_; }
 

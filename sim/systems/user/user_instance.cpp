@@ -66,7 +66,7 @@ Finding UserInstance::guarded(const char* place, const Call& call) {
   constexpr std::size_t kShownBytes = 200;
   std::string sentence = fmt::format("throws in {}: ", place);
   trace::append_quoted(sentence, as_bytes(*thrown), kShownBytes);
-  return Violation{.property = "no_exception", .sentence = sentence};
+  return violation_of("no_exception", sentence);
 }
 
 Finding UserInstance::look(const std::function<Finding(const AnyServer&)>& at) {

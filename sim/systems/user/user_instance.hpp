@@ -41,7 +41,7 @@ class UserInstance {
   ~UserInstance() { destroy(); }
 
   /// Makes the call, and adds its result to it. REQUIRES: the first one is a start, and none
-  /// follows a finding or destroy(). A finding's sentence follows "node 2".
+  /// follows a finding or destroy(). A finding's message follows "node 2".
   Finding call(UserBinding& binding, const LightStep& step, UserCall& call, std::string& printed);
   /// REQUIRES: it follows a call without a finding.
   Finding look(const std::function<Finding(const AnyServer&)>& at);

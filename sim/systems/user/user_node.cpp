@@ -75,10 +75,9 @@ void UserNode::after_step(World& world, const node::Effects& effects) {
   constexpr std::size_t kScheduledMax = 100'000;
   Finding found = failure_;
   if (!found && world.schedule().size() > kScheduledMax && !effects.sends.empty()) {
-    found = Violation{.property = "message_storm",
-                      .kind = ViolationKind::liveness,
-                      .sentence = fmt::format("sends {}, while {} messages are under way",
-                                              frame_name(effects.sends[0].frame), kScheduledMax)};
+    found = violation_of("message_storm",
+                         fmt::format("sends {}, while {} messages are under way",
+                                     frame_name(effects.sends[0].frame), kScheduledMax));
   }
   if (!found) return;
   found->sentence = fmt::format("node {} {} (at {})", options().self.value, found->sentence,

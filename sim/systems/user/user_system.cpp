@@ -71,6 +71,15 @@ void UserSystem::before_second_run(const WorldOptions& options) const {
   if (options.user_code->renew != nullptr) options.user_code->renew();
 }
 
+std::string UserSystem::unsupported_inspection(Inspection inspection,
+                                               const AnyProtocol* user_code) const {
+  if (inspection == Inspection::tla_export) {
+    return "--tla: the simulator cannot read the messages of " + user_code->name;
+  }
+  if (inspection != Inspection::exhaustive_search) return {};
+  return "--exhaustive: this search cannot see the states of " + user_code->name;
+}
+
 SearchTuning UserSystem::tuning() const {
   SearchTuning tuning = LightSystem::tuning();
   tuning.has_profiles = tuning.repeats_failures = true;

@@ -47,13 +47,6 @@ u32 holding(const World& world, LogIndex index, Term term) {
          });
 }
 
-Violation wrong_step(const char* property, const StepView& view, const std::string& what,
-                     const char* rule = "") {
-  return {.property = property,
-          .sentence = fmt::format("node {} {} (at {})", view.node.value, what, text_of(view.at)),
-          .rule = rule};
-}
-
 }  // namespace
 
 std::vector<Violation> AnyRaftSteps::observe(const World& world, const StepView& view) {
@@ -63,15 +56,15 @@ std::vector<Violation> AnyRaftSteps::observe(const World& world, const StepView&
   };
   if (!view.voted_for.nobody()) add(voted(world, view));
   std::vector<Term>& log = logs_[view.node.value - 1];
-  for_each_event(view, Overloaded{[&](const node::Started&) { log.clear(); },
-                                  [&](const raft::BecameLeader&) { add(elected(world, view)); },
-                                  [&](const raft::CommitAdvanced&) { add(committed(world, view)); },
-                                  [&](const raft::LogTruncated& cut) {
-                                    if (cut.from.value > log.size()) return;
-                                    add(truncated(world, view, cut.from));
-                                    log.resize(cut.from.value - 1);
-                                  },
-                                  [](const auto&) {}});
+  for_each_event(
+      view, [&](const node::Started&) { log.clear(); },
+      [&](const raft::BecameLeader&) { add(elected(world, view)); },
+      [&](const raft::CommitAdvanced&) { add(committed(world, view)); },
+      [&](const raft::LogTruncated& cut) {
+        if (cut.from.value > log.size()) return;
+        add(truncated(world, view, cut.from));
+        log.resize(cut.from.value - 1);
+      });
   while (log.size() < view.log->last_index().value) {
     log.push_back(view.log->term_at(LogIndex{log.size() + 1}));
   }
@@ -96,8 +89,8 @@ Finding AnyRaftSteps::voted(const World& world, const StepView& view) {
   view.note_checked("election_restriction");
   if (*candidacy.log_end >= own) return std::nullopt;
   const auto& [term, index] = *candidacy.log_end;
-  return wrong_step(
-      "election_restriction", view,
+  return violation_in(
+      view, "election_restriction",
       fmt::format("has {}, but votes in term {} for node {}, whose log {}",
                   entry_text(own.index, own.term), view.term.value, view.voted_for.value,
                   index == LogIndex{} ? "is empty" : "ends with " + entry_text(index, term)));
@@ -111,8 +104,8 @@ Finding AnyRaftSteps::elected(const World& world, const StepView& view) {
   view.note_checked("elected_by_majority");
   const std::string leads = fmt::format("leads term {}, but", view.term.value);
   if (!world.is_majority(candidacy.voters)) {
-    return wrong_step(
-        "elected_by_majority", view,
+    return violation_in(
+        view, "elected_by_majority",
         fmt::format("{} {} voted for it in that term", leads, share_text(world, candidacy.voters)));
   }
   if (storage_of(world, view.node).hard_state().current_term == Term{}) return std::nullopt;
@@ -123,8 +116,8 @@ Finding AnyRaftSteps::elected(const World& world, const StepView& view) {
                              (voter == view.node && view.writes_pending);
                     });
   if (world.is_majority(bound)) return std::nullopt;
-  return wrong_step(
-      "vote_once", view,
+  return violation_in(
+      view, "vote_once",
       fmt::format("{} {} stored a vote for it, so after a crash node {} could vote "
                   "again in that term",
                   leads, share_text(world, bound), std::countr_zero(candidacy.voters & ~bound) + 1),
@@ -145,9 +138,9 @@ Finding AnyRaftSteps::committed(const World& world, const StepView& view) const 
   const u32 keepers = stores ? storing(world, view.commit, term) : holders;
   view.note_checked("committed_is_stored");
   if (!world.is_majority(keepers)) {
-    return wrong_step("committed_is_stored", view,
-                      commits((stores ? "it is stored on " : "it is in the log of ") +
-                              share_text(world, keepers)));
+    return violation_in(view, "committed_is_stored",
+                        commits((stores ? "it is stored on " : "it is in the log of ") +
+                                share_text(world, keepers)));
   }
   view.note_checked("commit_restriction");
   if (term == view.term || std::cmp_equal(std::popcount(holders), world.size())) {
@@ -157,9 +150,10 @@ Finding AnyRaftSteps::committed(const World& world, const StepView& view) const 
   LogIndex own = view.commit;
   while (own < view.log->last_index() && view.log->term_at(own) != view.term) own = own.next();
   if (world.is_majority(holding(world, own, view.term))) return std::nullopt;
-  return wrong_step("commit_restriction", view,
-                    commits(fmt::format("node {} lacks it, and no majority has an entry of term {}",
-                                        std::countr_one(holders) + 1, view.term.value)));
+  return violation_in(
+      view, "commit_restriction",
+      commits(fmt::format("node {} lacks it, and no majority has an entry of term {}",
+                          std::countr_one(holders) + 1, view.term.value)));
 }
 
 Finding AnyRaftSteps::truncated(const World& world, const StepView& view, LogIndex from) const {
@@ -171,9 +165,9 @@ Finding AnyRaftSteps::truncated(const World& world, const StepView& view, LogInd
   view.note_checked("only_conflicts_removed");
   const Term term = logs_[view.node.value - 1][from.value - 1];
   if (!leader->log->contains(from, term) || view.log->contains(from, term)) return std::nullopt;
-  return wrong_step("only_conflicts_removed", view,
-                    fmt::format("removes {}, although its leader, node {}, has the same entry",
-                                entry_text(from, term), view.heard_from.value));
+  return violation_in(view, "only_conflicts_removed",
+                      fmt::format("removes {}, although its leader, node {}, has the same entry",
+                                  entry_text(from, term), view.heard_from.value));
 }
 
 }  // namespace snowflk::sim

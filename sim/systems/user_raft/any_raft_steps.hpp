@@ -1,7 +1,7 @@
-// Judges single steps of a user's Raft by the logs and votes of all nodes. So a wrong step fails at
-// once, and not only if bad luck follows it. No rule here needs to read a message.
+// Checks single steps of a user's Raft by the logs and votes of all nodes. So a wrong step fails at
+// once, and not only if further faults follow it. No rule here needs to read a message.
 //
-// A Raft that stores no votes or no entries yet is judged by its memory alone.
+// A Raft that stores no votes or no entries yet is checked against its memory alone.
 #pragma once
 
 #include <map>

@@ -12,10 +12,6 @@ namespace {
 
 constexpr u64 kMirroredEntriesMax = 10'000'000;
 
-Violation impossible_state(const char* property, ViolationKind kind, std::string what) {
-  return {.property = property, .kind = kind, .sentence = std::move(what)};
-}
-
 raft::Role role_in(const protocol::Status& status) {
   switch (status.role) {
     case protocol::Role::follower: break;
@@ -28,9 +24,9 @@ raft::Role role_in(const protocol::Status& status) {
 
 }  // namespace
 
-Finding RaftMirror::judge(const LightStep& step, const protocol::Status& status) const {
+Finding RaftMirror::check(const LightStep& step, const protocol::Status& status) const {
   const auto misreports = [](const std::string& what) {
-    return impossible_state("interface", ViolationKind::safety, "has a status " + what);
+    return violation_of("interface", "has a status " + what);
   };
   const std::size_t nodes = step.options.voters.size();
   if (const u32 named = std::max(status.vote, status.leader); named > nodes) {
@@ -46,15 +42,15 @@ Finding RaftMirror::judge(const LightStep& step, const protocol::Status& status)
                       (nodes == 1 ? "; --nodes 2..9 leaves out single nodes" : ""));
   }
   if (status.term < term_.value) {
-    return impossible_state("terms_rise", ViolationKind::safety,
-                            fmt::format("went back from term {} to {}", term_.value, status.term));
+    return violation_of("terms_rise",
+                        fmt::format("went back from term {} to {}", term_.value, status.term));
   }
   return std::nullopt;
 }
 
 Finding RaftMirror::start(const LightStep& step, const AnyServer& server, Incarnation incarnation) {
   const protocol::Status status = server.status();
-  if (Finding finding = judge(step, status)) return finding;
+  if (Finding finding = check(step, status)) return finding;
   term_ = Term{status.term};
   vote_ = NodeId{status.vote};
   Finding finding = read_up_to(step, server, LogIndex{status.last_index});
@@ -68,7 +64,7 @@ Finding RaftMirror::start(const LightStep& step, const AnyServer& server, Incarn
 Finding RaftMirror::update(const LightStep& step, const AnyServer& server, NodeId from,
                            LogIndex written) {
   const protocol::Status status = server.status();
-  if (Finding finding = judge(step, status)) return finding;
+  if (Finding finding = check(step, status)) return finding;
   const bool is_elected = take_role(step, status, from);
   const LogIndex kept = last_unchanged(step, server, status, written);
   if (kept < log_.last_index()) {
@@ -85,9 +81,9 @@ Finding RaftMirror::update(const LightStep& step, const AnyServer& server, NodeI
                                     .last_term = log_.last_term()});
   }
   if (status.commit_index > status.last_index) {
-    return impossible_state("state_machine_safety", ViolationKind::safety,
-                            fmt::format("has the commit index {}, but its log ends at {}",
-                                        status.commit_index, status.last_index));
+    return violation_of("state_machine_safety",
+                        fmt::format("has the commit index {}, but its log ends at {}",
+                                    status.commit_index, status.last_index));
   }
   // By the letter of Figure 2, a late AppendEntries can lower the commit index. That is harmless.
   if (status.commit_index > commit_.value) {
@@ -155,19 +151,17 @@ Finding RaftMirror::read_up_to(const LightStep& step, const AnyServer& server, L
     server.read_entry(index.value, entry_);
     const Term term{entry_.term};
     if (term == Term{}) {
-      return impossible_state("interface", ViolationKind::safety,
-                              "has " + entry_text(index, term) + ", but terms begin at 1");
+      return violation_of("interface", "has " + entry_text(index, term) + ", but terms begin at 1");
     }
     if (term < log_.last_term()) {
-      return impossible_state("terms_rise", ViolationKind::safety,
-                              "has " + entry_text(index, term) + " after " +
-                                  entry_text(log_.last_index(), log_.last_term()));
+      return violation_of("terms_rise", "has " + entry_text(index, term) + " after " +
+                                            entry_text(log_.last_index(), log_.last_term()));
     }
     if (!entry_.command.empty() && !register_call_in(as_bytes(entry_.command))) {
-      return impossible_state("interface", ViolationKind::safety,
-                              "has " + entry_text(index, term) +
-                                  ", which no client proposed: a no-op must be empty, and a "
-                                  "command must keep all its bytes");
+      return violation_of("interface",
+                          "has " + entry_text(index, term) +
+                              ", which no client proposed: a no-op must be empty, and a "
+                              "command must keep all its bytes");
     }
     log_.append(info_of(term, entry_.command));
     step.commands.push_back(entry_.command);

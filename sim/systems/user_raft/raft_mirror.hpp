@@ -9,7 +9,7 @@
 
 namespace snowflk::sim {
 
-/// A finding is a state that no Raft can have. Its sentence follows "node 2".
+/// A finding is a state that no Raft can have. Its message follows "node 2".
 class RaftMirror {
  public:
   Finding start(const LightStep& step, const AnyServer& server, Incarnation incarnation);
@@ -20,7 +20,7 @@ class RaftMirror {
   [[nodiscard]] RaftView view() const { return {role_, term_, vote_, leader_, commit_, &log_}; }
 
  private:
-  [[nodiscard]] Finding judge(const LightStep& step, const protocol::Status& status) const;
+  [[nodiscard]] Finding check(const LightStep& step, const protocol::Status& status) const;
   /// Returns whether it has become leader.
   bool take_role(const LightStep& step, const protocol::Status& status, NodeId from);
   LogIndex last_unchanged(const LightStep& step, const AnyServer& server,

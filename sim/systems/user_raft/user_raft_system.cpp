@@ -1,6 +1,7 @@
 #include "sim/systems/user_raft/user_raft_system.hpp"
 
 #include "sim/base/octaves.hpp"
+#include "sim/base/properties.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
 #include "sim/systems/light/raft_convergence.hpp"
 #include "sim/systems/raft/final_writes.hpp"
@@ -11,7 +12,7 @@ namespace snowflk::sim {
 namespace {
 
 bool user_raft_serves(scenario::RunState& run, VirtualTime limit) {
-  return rests_after_write(run, limit, true);
+  return settles_after_write(run, limit, true);
 }
 
 class UserRaftSystem final : public UserSystem {
@@ -66,6 +67,10 @@ class UserRaftSystem final : public UserSystem {
     workload.think_mean = workload.timeout = octaves(prng, milliseconds(50), milliseconds(200));
   }
 
+  [[nodiscard]] std::string notes_on(const Violation& violation) const override {
+    const std::string rule{paper_rule_of(violation.property)};
+    return violation.details + (rule.empty() ? "" : "the rule in the paper: " + rule + '\n');
+  }
   // It need not report its pre-votes.
   [[nodiscard]] bool reports_election_timeouts() const override { return false; }
 

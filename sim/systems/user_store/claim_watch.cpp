@@ -40,7 +40,7 @@ void ClaimWatch::watch_arrival(const World& world, const StepRecord& record, Lin
   const stores::Survives& survives = fault_model_of(world.options());
   const u64 frame = frame_hash(record.bytes) + record.cause.value;
   const bool repeats = std::exchange(link.last_frame, frame) == frame;
-  std::vector<Sent>& all = link.under_way;
+  std::vector<Sent>& all = link.in_flight;
   const auto sent = std::ranges::find(all, frame, &Sent::frame);
   if (sent == all.end()) return require(repeats || survives.reordering, "reordering");
   require(is_in_time(survives, world.now() - sent->at), "delay");
@@ -55,8 +55,8 @@ void ClaimWatch::watch_arrival(const World& world, const StepRecord& record, Lin
 void ClaimWatch::watch_link(const World& world, NodeId from, NodeId to, Link& link) {
   const stores::Survives& survives = fault_model_of(world.options());
   const bool is_down = !world.is_up(to) && world.host(to).starts != 0;
-  if (is_down && !survives.restarts) link.under_way.clear();
-  for (Sent& sent : link.under_way) {
+  if (is_down && !survives.restarts) link.in_flight.clear();
+  for (Sent& sent : link.in_flight) {
     sent.is_owed = sent.is_owed && !is_down;
     const bool may_be_lost =
         !sent.is_owed || !world.is_up(from) || sent.start != world.host(from).starts;
@@ -73,7 +73,7 @@ void ClaimWatch::observe(const World& world, const StepRecord& record) {
     watch_arrival(world, record, links_[{frame->from, record.node}]);
   }
   for (const node::Send& send : std::span{record.effects->sends}.first(record.notes.size())) {
-    links_[{record.node, send.to}].under_way.push_back(
+    links_[{record.node, send.to}].in_flight.push_back(
         {frame_hash(send.frame) + record.event.value, record.at, world.host(record.node).starts});
   }
   if (survives.loss) return;

@@ -32,7 +32,7 @@ class ClaimWatch {
     bool is_held = false;
   };
   struct Link {
-    std::vector<Sent> under_way;
+    std::vector<Sent> in_flight;
     u64 last_frame = 0;
   };
   void watch_nodes(const World& world, const StepRecord& record);

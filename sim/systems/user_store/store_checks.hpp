@@ -18,7 +18,7 @@ class StoreChecks final : public Checks {
 
   void look(const World& world) override {
     if (violation() || world.options().scope.waives("linearizability")) return;
-    Judged early;  // Only the whole history counts as checked.
+    CheckedProperties early;  // Only the whole history counts as checked.
     keep(store_linearizability(world.history(), early));
   }
 
@@ -39,7 +39,7 @@ class StoreChecks final : public Checks {
     keep_unless_waived(rules_.observe(view, front_of(world.host(view.node))));
   }
   void check_history(const World& world, bool /*searches*/) override {
-    keep(store_linearizability(world.history(), judged()));
+    keep(store_linearizability(world.history(), checked()));
   }
 
  private:

@@ -19,7 +19,7 @@ inline bool may_pause(const stores::Survives& survives) {
 /// Whether a fault of this class can be within the claims.
 bool is_claimed(FaultClass kind, const stores::Survives& survives, u32 nodes);
 
-/// What is wrong with the claims, in a sentence.
+/// What is wrong with the claims, as a message.
 std::optional<std::string> invalid(const stores::Survives& survives);
 
 }  // namespace snowflk::sim

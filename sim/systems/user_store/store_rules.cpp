@@ -68,9 +68,9 @@ Finding StoreRules::observe(const StepView& view, const StoreFront& front) {
       return fmt::format("node {} says {} (event {}, at {})", said.node.value,
                          printable(said.value, kValueBytesShown), said.event, text_of(said.at));
     };
-    return Violation{.property = "agreement",
-                     .sentence = fmt::format("two steps disagree on `{}`: {}, and {}",
-                                             printable(deed.name), told(first->second), told(now))};
+    return violation_of("agreement",
+                        fmt::format("two steps disagree on `{}`: {}, and {}", printable(deed.name),
+                                    told(first->second), told(now)));
   }
   if (reached_.size() <= kStatesMax) return std::nullopt;
   return against_interface(fmt::format(
@@ -78,7 +78,7 @@ Finding StoreRules::observe(const StepView& view, const StoreFront& front) {
       kStatesMax));
 }
 
-LinearVerdict judge_store_history(const History& history) {
+LinearVerdict check_store_history(const History& history) {
   LinearVerdict verdict =
       judge_linearizable(history, {.steps_max = 5'000'000, .memo_slots_max = 1ULL << 20});
   const std::vector<OperationId> named = verdict.operations;
@@ -98,17 +98,15 @@ LinearVerdict judge_store_history(const History& history) {
   return verdict;
 }
 
-Finding store_linearizability(const History& history, Judged& judged) {
-  const LinearVerdict verdict = judge_store_history(history);
+Finding store_linearizability(const History& history, CheckedProperties& checked) {
+  const LinearVerdict verdict = check_store_history(history);
   if (verdict.judgement == Judgement::undecided) {
-    judged.skip("linearizability", SkipReason::search_limit);
+    checked.skip("linearizability", SkipReason::search_limit);
   } else if (std::ranges::count(history.operations(), Outcome::ok, &Operation::outcome) != 0) {
-    judged.note("linearizability");
+    checked.note("linearizability");
   }
   if (verdict.judgement != Judgement::not_linearizable) return std::nullopt;
-  return Violation{.property = "linearizability",
-                   .kind = ViolationKind::linearizability,
-                   .sentence = verdict.sentence};
+  return violation_of("linearizability", verdict.sentence);
 }
 
 }  // namespace snowflk::sim

@@ -1,4 +1,4 @@
-// Judges a user's store from outside: by what its nodes say, and by the history of its clients.
+// Checks a user's store from outside: by what its nodes say, and by the history of its clients.
 #pragma once
 
 #include <map>
@@ -28,7 +28,7 @@ class StoreRules {
 };
 
 /// The verdict also names the writes whose values its operations have seen.
-LinearVerdict judge_store_history(const History& history);
-Finding store_linearizability(const History& history, Judged& judged);
+LinearVerdict check_store_history(const History& history);
+Finding store_linearizability(const History& history, CheckedProperties& checked);
 
 }  // namespace snowflk::sim

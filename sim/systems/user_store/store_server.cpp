@@ -14,7 +14,7 @@ constexpr std::size_t kStoreTimersMax = 1'000;
 constexpr u32 kOwnMessagesMax = 10'000;
 constexpr std::size_t kStoreFieldsMax = 10;
 constexpr std::size_t kStoreNameBytesMax = 200;
-constexpr std::size_t kWritesUnderWayMax = 100'000;
+constexpr std::size_t kWritesInFlightMax = 100'000;
 constexpr std::size_t kSaidPerStepMax = 64 << 20;
 
 std::string request_text(const stores::Request& request) {
@@ -130,8 +130,8 @@ bool StoreServer::add_deed(Deed kind, std::string_view name, std::string_view va
   if (host_.answer().size() + value.size() > kSaidPerStepMax) {
     host_.object(fmt::format("writes or says more than {} MiB in one call", kSaidPerStepMax >> 20));
   }
-  if (writing_.size() > kWritesUnderWayMax) {
-    host_.object(fmt::format("has more than {} writes under way", kWritesUnderWayMax));
+  if (writing_.size() > kWritesInFlightMax) {
+    host_.object(fmt::format("has more than {} writes under way", kWritesInFlightMax));
   }
   if (!host_.takes_call()) return false;
   host_.note(word, name, value);

@@ -15,16 +15,16 @@ class FinalOperation {
   FinalOperation(RunState& run, VirtualTime limit, std::string key, bool writes)
       : run_(run), limit_(limit), key_(std::move(key)), writes_(writes) {}
 
-  /// Each node gets a read, because any of them may have an old value. The patience grows, so that
+  /// Each node gets a read, because any of them may have an old value. The timeout grows, so that
   /// the attempts do not hinder each other for ever.
   bool is_served() {
-    const Duration patience_max = run_.world.options().converge_within / 8 / i64{run_.world.size()};
-    for (Duration patience = milliseconds(10); !is_done();
-         patience = std::min(patience * 2, patience_max)) {
+    const Duration timeout_max = run_.world.options().converge_within / 8 / i64{run_.world.size()};
+    for (Duration timeout = milliseconds(10); !is_done();
+         timeout = std::min(timeout * 2, timeout_max)) {
       if (run_.world.now() >= limit_) return fails();
-      const VirtualTime end = run_.world.now() + patience * i64{run_.world.size()};
+      const VirtualTime end = run_.world.now() + timeout * i64{run_.world.size()};
       for (const NodeId node : run_.world.nodes()) {
-        if (!(writes_ && is_done()) && !run_.violation) ask(node, patience);
+        if (!(writes_ && is_done()) && !run_.violation) ask(node, timeout);
       }
       while (!is_done() && !run_.violation && run_.advance(end)) {
       }
@@ -43,13 +43,13 @@ class FinalOperation {
   }
   [[nodiscard]] bool is_done() const { return count(Outcome::ok) != 0; }
 
-  void ask(NodeId node, Duration patience) {
+  void ask(NodeId node, Duration timeout) {
     if (!run_.world.is_up(node) || run_.world.is_left_out(node)) return;
     const std::string value = fmt::format("last.{}", asked_.size() + 1);
     std::vector<std::string_view> words{writes_ ? "SET" : "GET", key_};
     if (writes_) words.emplace_back(value);
     asked_.push_back(run_.controls().propose(node, words, run_.world.options().converge_within));
-    const VirtualTime end = run_.world.now() + patience;
+    const VirtualTime end = run_.world.now() + timeout;
     while (operation(asked_.back()).outcome == Outcome::pending && run_.advance(end)) {
     }
   }
@@ -100,7 +100,7 @@ bool store_serves(RunState& run, VirtualTime limit) {
   for (const NodeId node : run.world.nodes()) {
     if (!recovers_in_time(run, node, limit)) return false;
   }
-  run.checks->judged().note("convergence");
+  run.checks->checked().note("convergence");
   run.say("the store has served a read and a write of each key");
   return true;
 }

@@ -81,7 +81,7 @@ class StoreSystem final : public UserSystem {
     return store_serves(run, limit);
   }
   [[nodiscard]] std::vector<OperationId> blamed_operations(const History& history) const override {
-    return judge_store_history(history).operations;
+    return check_store_history(history).operations;
   }
 
   [[nodiscard]] SearchTuning tuning() const override {
@@ -95,6 +95,25 @@ class StoreSystem final : public UserSystem {
   }
   [[nodiscard]] std::unique_ptr<hunt::Coverage> make_coverage() const override {
     return hunt::make_store_coverage();
+  }
+
+  [[nodiscard]] std::string unsupported_scope(const Scope& scope) const override {
+    if (scope.stage != Stage::elections) return {};
+    return "--stage: the first stage of a store is replication";
+  }
+  [[nodiscard]] std::string unsupported_inspection(Inspection inspection,
+                                                   const AnyProtocol* user_code) const override {
+    if (inspection == Inspection::fault_coverage) {
+      return "--ledger: the simulator sees no phases in a store; use --report";
+    }
+    if (inspection == Inspection::user_property) {
+      return "a property cannot look into a store: let its nodes call agree() or fail()";
+    }
+    return UserSystem::unsupported_inspection(inspection, user_code);
+  }
+  [[nodiscard]] const std::vector<std::string>* declared_states(
+      const AnyProtocol* user_code) const override {
+    return &user_code->store->states;
   }
 
   [[nodiscard]] std::string unsupported_step(const scenario::Step& step,

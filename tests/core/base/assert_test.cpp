@@ -2,34 +2,18 @@
 // nothing.
 #include "core/base/assert.hpp"
 
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <csignal>
 #include <string>
 
 #include "tests/catch.hpp"
+#include "tests/support/fatal_signal.hpp"
 
 namespace snowflk {
 namespace {
 
 int handled = 0;
-
-/// Runs `body` in a child process and returns the signal that ended it; 0 if it left by itself.
-template <typename Body>
-int signal_that_ends(Body body) {
-  const pid_t child = ::fork();
-  REQUIRE(child >= 0);
-  if (child == 0) {
-    std::signal(SIGABRT, SIG_DFL);
-    set_assert_handler(nullptr);
-    body();
-    ::_exit(0);
-  }
-  int status = 0;
-  REQUIRE(::waitpid(child, &status, 0) == child);
-  return WIFSIGNALED(status) ? WTERMSIG(status) : 0;
-}
 
 TEST_CASE("an assertion that fails ends the process, in release too") {
   const volatile int two = 2;

@@ -77,7 +77,7 @@ class ServerThread {
   u16 port_ = free_port();
   Fd stop_{::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
   std::unique_ptr<Server> server_;
-  std::unique_ptr<ServerEnd> end_ = std::make_unique<ServerEnd>();
+  std::unique_ptr<node::Halt> end_ = std::make_unique<node::Halt>();
   std::thread thread_;
 };
 

@@ -72,10 +72,10 @@ Made run(World& world, Duration span) {
   const VirtualTime end = world.now() + span;
   while (const auto record = world.step(end)) {
     note(*record, made);
-    Judged judged;
-    if (const Finding finding = frame_reading(*record, judged)) FAIL(finding->sentence);
+    CheckedProperties checked;
+    if (const Finding finding = frame_reading(*record, checked)) FAIL(finding->sentence);
     if (!record->stepped) continue;
-    const Finding on_disk = disk_rules(world.host(record->node), *record->effects, judged);
+    const Finding on_disk = disk_rules(world.host(record->node), *record->effects, checked);
     if (on_disk) FAIL(on_disk->sentence);
   }
   made.breaks = world.links().streams().breaks();

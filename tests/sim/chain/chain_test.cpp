@@ -1,6 +1,6 @@
 // Chain files: two runs are compared by their digests, and the first difference is named by event
 // and field.
-#include "sim/chain/compare.hpp"
+#include "sim/chain/read/compare.hpp"
 
 #include <string>
 

@@ -2,6 +2,7 @@
 #include "sim/check/outcomes.hpp"
 #include "sim/scenario/run/run.hpp"
 #include "tests/catch.hpp"
+#include "tests/support/fatal_signal.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -44,7 +45,7 @@ TEST_CASE("each property judges at least its floor of the worlds that have its f
 }
 
 TEST_CASE("a property has held, is broken, or has the first excuse that its check gave") {
-  Judged judged;
+  CheckedProperties judged;
   judged.skip("rest", SkipReason::no_majority);
   judged.skip("rest", SkipReason::not_at_rest);
   judged.skip("memory", SkipReason::not_at_rest);
@@ -58,6 +59,22 @@ TEST_CASE("a property has held, is broken, or has the first excuse that its chec
   CHECK(outcome("vote_once") == "no_case");
   CHECK(outcome("vote_once", "memory") == "ended_early");
   CHECK(outcome("exclusive_lease") == "no_feature");
+}
+
+TEST_CASE("a checker may give only the skip reasons that its property declares") {
+  CHECK(signal_that_ends([] { CheckedProperties{}.skip("rest", SkipReason::no_majority); }) == 0);
+  CHECK(signal_that_ends([] { CheckedProperties{}.skip("vote_once", SkipReason::no_majority); }) ==
+        SIGABRT);
+}
+
+TEST_CASE("a violation has the kind that its property declares") {
+  using enum ViolationKind;
+  CHECK(violation_of("vote_once", "").kind == safety);
+  CHECK(violation_of("convergence", "").kind == liveness);
+  CHECK(violation_of("exactly_once", "").kind == linearizability);
+  CHECK(violation_of("determinism", "").kind == nondeterminism);
+  CHECK(violation_of("bounded_steps", "").kind == safety);
+  CHECK(violation_of({"bounded_steps", liveness}, "").kind == liveness);
 }
 
 }  // namespace

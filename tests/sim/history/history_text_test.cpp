@@ -2,8 +2,8 @@
 // refused.
 #include "sim/history/history_text.hpp"
 
-#include "sim/history/first_values.hpp"
 #include "sim/history/linearizability.hpp"
+#include "sim/history/read/first_values.hpp"
 #include "tests/catch.hpp"
 #include "tests/sim/history/history_builder.hpp"
 

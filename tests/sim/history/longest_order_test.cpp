@@ -4,7 +4,7 @@
 
 #include "core/base/prng.hpp"
 #include "sim/history/linearizability.hpp"
-#include "sim/page/history_labels.hpp"
+#include "sim/page/history/history_labels.hpp"
 #include "tests/catch.hpp"
 #include "tests/sim/history/history_builder.hpp"
 #include "tests/support/cases.hpp"

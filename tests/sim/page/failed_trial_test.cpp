@@ -1,7 +1,7 @@
 // The page of a run that fails in a trial ends with the copy in which it has failed.
 #include "sim/page/columns.hpp"
 #include "sim/scenario/run/run_state.hpp"
-#include "sim/systems/full/probes/rest_trial.hpp"
+#include "sim/systems/full/probes/quiescent_probe.hpp"
 #include "tests/catch.hpp"
 
 namespace snowflk::sim::page {
@@ -13,12 +13,12 @@ TEST_CASE("a failed trial adds its state to the page, and another trial's state 
   Columns columns{file, file.nodes};
   scenario::RunState run{file, run_options(file, 1), &columns};
   REQUIRE(do_script(run));
-  RestTrial trial{run.world, *run.checks};
+  QuiescentProbe trial{run.world, *run.checks};
   trial.run_for(seconds(1));
   trial.reply_to(NodeId{1}, {"SET", "only-in-trial", "1"});
   trial.expect(false, "it is wrong");
-  CHECK(!run.take_trial(is_kept ? trial.finding()
-                                : Violation{.property = "rest", .sentence = "else"}));
+  CHECK(!run.take_probe_result(is_kept ? trial.finding()
+                                       : Violation{.property = "rest", .sentence = "else"}));
   finish(run);
   CHECK(columns.data().events() == run.world.counters().events + (is_kept ? 1 : 0));
   const std::string page = columns.finish(R"("story":"")");

@@ -3,6 +3,7 @@
 #include "sim/search/recorder.hpp"
 
 #include <array>
+#include <functional>
 #include <string>
 #include <tuple>
 #include <vector>
@@ -115,7 +116,7 @@ struct Twice {
 Recording as_it_was(const Recording& recording) { return recording; }
 
 Twice run_twice(const scenario::Scenario& scenario, u64 seed,
-                Recording (*rewrite)(const Recording&) = as_it_was,
+                const std::function<Recording(const Recording&)>& rewrite = as_it_was,
                 Reads reads = Reads::by_themselves) {
   Recorder recorder{reads};
   Watching first{&recorder};

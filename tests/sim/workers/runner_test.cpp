@@ -1,4 +1,4 @@
-#include "sim/workers/runner.hpp"
+#include "sim/base/workers.hpp"
 
 #include <signal.h>
 #include <sys/mman.h>

@@ -56,7 +56,7 @@ class TickingSystem final : public System {
     return std::make_unique<TickingChecks>(options);
   }
   bool converges(scenario::RunState& run, VirtualTime /*limit*/) const override {
-    run.checks->judged().note("convergence");
+    run.checks->checked().note("convergence");
     return run.run_for(seconds(1));
   }
   [[nodiscard]] std::string unsupported_key(std::string_view /*key*/) const override { return {}; }

@@ -7,7 +7,7 @@
 
 #include "tests/catch.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 /// The status of a child process that does `work`. Signal handlers belong to a whole process.
@@ -67,4 +67,4 @@ TEST_CASE("without a request the signal handlers are restored") {
 }
 
 }  // namespace
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

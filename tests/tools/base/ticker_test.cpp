@@ -6,7 +6,7 @@
 
 #include "tests/catch.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 TEST_CASE("a ticker calls its function until it is destroyed") {
@@ -29,4 +29,4 @@ TEST_CASE("a ticker ends at once, however long its interval is") {
 }
 
 }  // namespace
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -24,24 +24,24 @@ inline std::string timeless(const std::string& text) {
 }
 
 /// One of four shards of a campaign with 400 seeds.
-inline tools::ShardIdentity identity_of(u64 shard, const std::string& build = "1") {
-  return tools::ShardIdentity{.campaign = "c",
-                              .build = build,
-                              .generator = 1,
-                              .scenario = "swarm",
-                              .mode = "lite",
-                              .scenario_hash = 7,
-                              .seeds = {.first = 1, .last = 400},
-                              .shard = {.index = shard, .count = 4},
-                              .twice_ppm = 0};
+inline host::ShardIdentity identity_of(u64 shard, const std::string& build = "1") {
+  return host::ShardIdentity{.campaign = "c",
+                             .build = build,
+                             .generator = 1,
+                             .scenario = "swarm",
+                             .mode = "lite",
+                             .scenario_hash = 7,
+                             .seeds = {.first = 1, .last = 400},
+                             .shard = {.index = shard, .count = 4},
+                             .twice_ppm = 0};
 }
 
 /// What the results files at `paths` come to.
-inline tools::Merged merged_of(const std::vector<std::string>& paths) {
-  tools::Merged merged;
+inline host::Merged merged_of(const std::vector<std::string>& paths) {
+  host::Merged merged;
   for (const std::string& path : paths) {
-    const auto problem = tools::read_into(path, merged);
-    INFO((problem ? problem->sentence : ""));
+    const auto problem = host::read_into(path, merged);
+    INFO((problem ? problem->message : ""));
     REQUIRE(!problem);
   }
   return merged;

@@ -16,7 +16,7 @@
 #include "tests/tools/campaign/campaign.hpp"
 #include "tests/tools/started.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 namespace {
 
 using snowflk::testing::contains;
@@ -38,7 +38,7 @@ std::string results_path(const Scratch& scratch, const std::string& name,
 
 ShardFile parsed(const std::string& text) {
   const auto file = parse_results("r", text);
-  INFO((file ? "" : file.error().sentence));
+  INFO((file ? "" : file.error().message));
   REQUIRE(file);
   REQUIRE(*file);
   return **file;
@@ -47,7 +47,7 @@ ShardFile parsed(const std::string& text) {
 /// What parse_results() finds wrong with `text`; empty if nothing is.
 std::string refused(const std::string& text) {
   const auto file = parse_results("r", text);
-  return file ? "" : file.error().sentence;
+  return file ? "" : file.error().message;
 }
 
 /// `text` with the first `from` replaced by `to`.
@@ -94,11 +94,11 @@ const std::vector<std::string> kWays{"loss x <rest>", "wipe x rest", "core/a.cpp
 /// A results file of a shard whose first `ran` seeds passed, the first two of them excused and the
 /// second undecided too.
 std::string ledger_results(const ShardIdentity& identity, u64 ran, const std::vector<u64>& ledger) {
-  const u64 first = snowflk::tools::seeds_of(identity).first;
+  const u64 first = snowflk::host::seeds_of(identity).first;
   ShardTotals so_far{.ran = 2, .passed = 2, .digests = {}, .excused = 2, .undecided = 1};
   so_far.ledger = ledger;
   std::string text = begin_line(identity, 1) + "\n";
-  if (identity.ledger != 0) text += ways_line(kWays) + "\n";
+  if (identity.ledger != 0) text += counters_line(kWays) + "\n";
   text += progress_line({.so_far = so_far,
                          .weak = {.excused = {first, first + 1}, .undecided = {first + 1}}}) +
           "\n";
@@ -124,17 +124,17 @@ TEST_CASE("a campaign counts what a swarm of its seeds counts, and names the sam
   CHECK(file.weak.undecided == seeds_with(swarm.out, " undecided=1"));
 
   const std::string json = read_whole(scratch.path("l"));
-  REQUIRE(file.ways.size() == file.so_far.ledger.size());
+  REQUIRE(file.counters.size() == file.so_far.ledger.size());
   u64 met = 0;
-  for (std::size_t way = 0; way < file.ways.size(); ++way) {
-    CAPTURE(file.ways[way]);
+  for (std::size_t way = 0; way < file.counters.size(); ++way) {
+    CAPTURE(file.counters[way]);
     const u64 count = file.so_far.ledger[way];
-    if (contains(file.ways[way], " x ")) {
-      CHECK(count == count_in(json, file.ways[way]));
+    if (contains(file.counters[way], " x ")) {
+      CHECK(count == count_in(json, file.counters[way]));
       met += count;
     } else {
       CHECK(count <= 60);  // seeds
-      CHECK((count == 0) == contains(swarm.out, "never hit: " + file.ways[way] + "\n"));
+      CHECK((count == 0) == contains(swarm.out, "never hit: " + file.counters[way] + "\n"));
     }
   }
   CHECK(met > 10'000);
@@ -316,12 +316,12 @@ TEST_CASE("merged ledgers are a union, and name what they count once for each ca
   REQUIRE(!read_into(files[3], other));
   const std::string differs = changed(read_whole(files[2]), "wipe x rest", "wipe x reads");
   CHECK(read_into(scratch.file("e", differs), other)
-            ->sentence.ends_with(
+            ->message.ends_with(
                 "e:2: its ledger has other counters than that of another shard of this campaign"));
   const auto problem_of = [&](const std::string& text) {
     Merged fresh;
     const auto problem = read_into(scratch.file("f", text), fresh);
-    return problem ? problem->sentence.substr(problem->sentence.rfind("f:")) : "";
+    return problem ? problem->message.substr(problem->message.rfind("f:")) : "";
   };
   CHECK(problem_of(once).empty());
   const std::string first = once.substr(0, once.find('\n') + 1);
@@ -372,4 +372,4 @@ TEST_CASE("results of format 1 are merged, and the summary says what they lack")
 }
 
 }  // namespace
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

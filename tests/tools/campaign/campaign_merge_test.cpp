@@ -5,7 +5,7 @@
 #include "sim/host/campaign/campaign_summary.hpp"
 #include "tests/tools/campaign/campaign.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 namespace {
 
 using snowflk::testing::contains;
@@ -33,7 +33,7 @@ CampaignFailure failure_of(u64 seed, u64 events, const std::string& signature) {
 std::string results_of(const ShardIdentity& identity, u64 ran, const std::vector<u64>& fails,
                        u64 begun_s = 1) {
   std::string text = begin_line(identity, begun_s) + "\n";
-  const sim::SeedRange seeds = snowflk::tools::seeds_of(identity);
+  const sim::SeedRange seeds = snowflk::host::seeds_of(identity);
   ShardTotals so_far;
   for (u64 at = 0; at < ran; ++at) {
     const u64 seed = seeds.first + at;
@@ -166,19 +166,19 @@ TEST_CASE("a merged file that is damaged or empty is refused") {
   const auto refused = read_into(scratch.file("bad", bad), merged);
   REQUIRE(refused);
   CHECK(refused->exit == Exit::usage);
-  CHECK(refused->sentence.ends_with("bad:2: this is no line of merged results"));
+  CHECK(refused->message.ends_with("bad:2: this is no line of merged results"));
   CHECK(read_into(scratch.file("text", "hello\n"), merged)
-            ->sentence.ends_with("text:1: this file does not hold the results of a campaign"));
+            ->message.ends_with("text:1: this file does not hold the results of a campaign"));
   CHECK(read_into(scratch.path("nowhere"), merged)->exit == Exit::usage);
   std::filesystem::create_directory(scratch.path("empty"));
-  CHECK(read_into(scratch.path("empty"), merged)->sentence.ends_with("no results.ndjson in it"));
+  CHECK(read_into(scratch.path("empty"), merged)->message.ends_with("no results.ndjson in it"));
   CHECK(!read_into(scratch.file("begun", good.substr(0, 0)), merged));  // killed at once
   const auto changed = [&](const std::string& from, const std::string& to) {
     std::string text = good;
     REQUIRE(contains(text, from));
     text.replace(text.find(from), from.size(), to);
     const auto why = read_into(scratch.file("changed", text), merged);
-    return why ? why->sentence.substr(why->sentence.find("changed")) : "";
+    return why ? why->message.substr(why->message.find("changed")) : "";
   };
   const std::string no_line = "changed:2: this is no line of merged results";
   CHECK(changed(R"("ran":9,"passed":8)", R"("ran":99999999,"passed":99999998)") == no_line);
@@ -298,4 +298,4 @@ TEST_CASE("merge and report of a campaign as a script sees them") {
 }
 
 }  // namespace
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

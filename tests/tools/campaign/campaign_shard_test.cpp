@@ -7,7 +7,7 @@
 #include "sim/host/search/progress.hpp"
 #include "tests/catch.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 namespace {
 
 using Variables = std::map<std::string, std::string>;
@@ -30,7 +30,7 @@ Variables slurm(const char* id, const char* least, const char* count, const char
 
 TEST_CASE("without any setting there is one shard") {
   CHECK(found({}) == "0/1");
-  CHECK(found({.shard = {}, .shards = 1, .seeds_said = false}, {}) == "0/1");
+  CHECK(found({.shard = {}, .shards = 1, .has_seeds = false}, {}) == "0/1");
 }
 
 TEST_CASE("--shard wins over SNOWFLK_SHARD, which wins over a scheduler") {
@@ -38,8 +38,8 @@ TEST_CASE("--shard wins over SNOWFLK_SHARD, which wins over a scheduler") {
   CHECK(found(all) == "3/8");
   all["SNOWFLK_SHARD"] = "5/6";
   CHECK(found(all) == "5/6");
-  CHECK(found({.shard = "1/2", .shards = {}, .seeds_said = false}, all) == "1/2");
-  CHECK(found({.shard = "1/2", .shards = 3, .seeds_said = false}, all) ==
+  CHECK(found({.shard = "1/2", .shards = {}, .has_seeds = false}, all) == "1/2");
+  CHECK(found({.shard = "1/2", .shards = 3, .has_seeds = false}, all) ==
         "refused: --shard: 1/2 contradicts --shards 3");
   all["SNOWFLK_SHARD"] = "6/6";
   CHECK(found(all) == "refused: SNOWFLK_SHARD: shards count from 0: the last of 6 is 5/6, not 6/6");
@@ -55,46 +55,46 @@ TEST_CASE("a task of a Slurm array runs the shard with its position in the array
   CHECK(found(slurm("x", "1", "3")) == "refused: SLURM_ARRAY_TASK_ID=x is not a number");
   CHECK(found({{"SLURM_ARRAY_TASK_ID", "3"}}).starts_with("refused: SLURM_ARRAY_TASK_ID without"));
   // One task is run again alone: --array=7.
-  const ShardRequest of_100{.shard = {}, .shards = 100, .seeds_said = true};
+  const ShardRequest of_100{.shard = {}, .shards = 100, .has_seeds = true};
   CHECK(found(of_100, slurm("7", "7", "1")) == "7/100");
   CHECK(found(of_100, slurm("100", "100", "1")).starts_with("refused: "));
 }
 
 TEST_CASE("a pod of an Indexed Job runs the shard with its index") {
   const Variables pod{{"JOB_COMPLETION_INDEX", "4"}};
-  CHECK(found({.shard = {}, .shards = 5, .seeds_said = true}, pod) == "4/5");
-  CHECK(found({.shard = {}, .shards = 4, .seeds_said = true}, pod).starts_with("refused: "));
-  CHECK(found({.shard = {}, .shards = {}, .seeds_said = true}, pod)
+  CHECK(found({.shard = {}, .shards = 5, .has_seeds = true}, pod) == "4/5");
+  CHECK(found({.shard = {}, .shards = 4, .has_seeds = true}, pod).starts_with("refused: "));
+  CHECK(found({.shard = {}, .shards = {}, .has_seeds = true}, pod)
             .starts_with("refused: JOB_COMPLETION_INDEX is set, but Kubernetes does not say"));
 }
 
 TEST_CASE("a test shard of Bazel runs the shard with its number") {
   const Variables test{{"TEST_SHARD_INDEX", "2"}, {"TEST_TOTAL_SHARDS", "3"}};
   CHECK(found(test) == "2/3");
-  CHECK(found({.shard = {}, .shards = 4, .seeds_said = false}, test) ==
+  CHECK(found({.shard = {}, .shards = 4, .has_seeds = false}, test) ==
         "refused: --shards 4, but TEST_TOTAL_SHARDS=3");
   CHECK(found({{"TEST_TOTAL_SHARDS", "3"}}) == "0/1");
   const Variables lone{{"TEST_SHARD_INDEX", "2"}};
   CHECK(found(lone) ==
         "refused: TEST_SHARD_INDEX is set, but not TEST_TOTAL_SHARDS: add --shards N");
-  CHECK(found({.shard = {}, .shards = 4, .seeds_said = false}, lone) == "2/4");
+  CHECK(found({.shard = {}, .shards = 4, .has_seeds = false}, lone) == "2/4");
 }
 
 TEST_CASE("a job of GNU parallel runs a shard only if --shards is given") {
   const Variables job{{"PARALLEL_SEQ", "8"}};
-  CHECK(found({.shard = {}, .shards = 8, .seeds_said = false}, job) == "7/8");
-  CHECK(found({.shard = {}, .shards = 7, .seeds_said = false}, job).starts_with("refused: "));
-  CHECK(found({.shard = {}, .shards = {}, .seeds_said = true}, job) == "0/1");
+  CHECK(found({.shard = {}, .shards = 8, .has_seeds = false}, job) == "7/8");
+  CHECK(found({.shard = {}, .shards = 7, .has_seeds = false}, job).starts_with("refused: "));
+  CHECK(found({.shard = {}, .shards = {}, .has_seeds = true}, job) == "0/1");
   CHECK(found(job).starts_with("refused: PARALLEL_SEQ is set, but"));
 }
 
 TEST_CASE("the variables of two schedulers at once are refused") {
   Variables both = slurm("0", "0", "4");
   both["PARALLEL_SEQ"] = "1";
-  CHECK(found({.shard = {}, .shards = 4, .seeds_said = false}, both) ==
+  CHECK(found({.shard = {}, .shards = 4, .has_seeds = false}, both) ==
         "refused: both Slurm and GNU parallel name a shard: choose one with --shard or "
         "SNOWFLK_SHARD");
-  CHECK(found({.shard = {}, .shards = {}, .seeds_said = true}, both) == "0/4");
+  CHECK(found({.shard = {}, .shards = {}, .has_seeds = true}, both) == "0/4");
 }
 
 TEST_CASE("shards follow each other, cover all seeds, and differ by one seed at most") {
@@ -213,4 +213,4 @@ TEST_CASE("the progress line has the rate, the failures, and the time that is le
 }
 
 }  // namespace
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

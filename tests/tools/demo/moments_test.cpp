@@ -2,7 +2,7 @@
 
 #include "tests/catch.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 TEST_CASE("the live page's data stay bounded, and keep the state of a silent node") {
   constexpr u64 kHour = 3'600'000'000;
@@ -28,4 +28,4 @@ TEST_CASE("the live page's data stay bounded, and keep the state of a silent nod
   CHECK(late.contains(bitcask::file_name(silent.stored->files.front())));
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

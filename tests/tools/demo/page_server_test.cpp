@@ -2,7 +2,7 @@
 
 #include "tests/catch.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 constexpr std::string_view kHost = "127.0.0.1:7100";
@@ -16,7 +16,7 @@ std::string head(std::string_view target, std::string_view more = "") {
 int judged(const std::string& text) {
   const auto request = real::parse_http(text);
   REQUIRE(request.has_value());
-  const auto refusal = tools::refused(*request, kHost, kToken);
+  const auto refusal = host::cli::refused(*request, kHost, kToken);
   return refusal ? refusal->status : 200;
 }
 
@@ -34,4 +34,4 @@ TEST_CASE("only the page itself may ask, and only with the token") {
   CHECK(judged("GET /?token=1234 HTTP/1.1\r\n\r\n") == 403);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -2,7 +2,7 @@
 
 #include "tests/catch.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 TEST_CASE("the ledger counts each acknowledged write once, and each lost one") {
   WriteLedger ledger{2};
@@ -38,4 +38,4 @@ TEST_CASE("a write with an unknown outcome cannot make a later one look lost") {
   CHECK(ledger.lost() == 0);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

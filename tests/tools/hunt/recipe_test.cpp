@@ -12,8 +12,8 @@ namespace {
 
 TEST_CASE("each world of a corpus can be written as a scenario with the same run") {
   constexpr std::size_t kRunOneIn = 100;
-  tools::Corpus corpus{parse_recipe("p1 e500 f0.0.9 f4294967295.4294967295.0").value()};
-  REQUIRE_FALSE(tools::parse_corpus("shipped", tools::shipped_corpus(), corpus));
+  host::Corpus corpus{parse_recipe("p1 e500 f0.0.9 f4294967295.4294967295.0").value()};
+  REQUIRE_FALSE(host::parse_corpus("shipped", host::shipped_corpus(), corpus));
   Reached reached;
   for (std::size_t at = 0; at < corpus.size(); ++at) {
     CAPTURE(print(corpus[at]));

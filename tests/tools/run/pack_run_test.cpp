@@ -1,10 +1,10 @@
 // A worker process sends the whole result of a run.
-#include "sim/host/run/pack.hpp"
+#include "sim/journal/pack.hpp"
 
 #include "sim/host/search/driver.hpp"
 #include "tests/catch.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 namespace {
 
 Finished failed_run() {
@@ -59,4 +59,4 @@ TEST_CASE("the rule that a failure broke reaches the process that judges the see
 }
 
 }  // namespace
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

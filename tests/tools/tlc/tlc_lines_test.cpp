@@ -8,7 +8,7 @@
 #include "tools/cli/tlc/tlc_module.hpp"
 #include "tools/cli/tlc/tlc_run.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 using testing::contains;
@@ -135,4 +135,4 @@ TEST_CASE("the command has the files of tools/tlc") {
 }
 
 }  // namespace
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -21,7 +21,7 @@
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/help.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 bool is_named_by(const Subcommand& command, std::span<const std::string> words) {
@@ -61,9 +61,7 @@ Exit report(const Target& target, CLI::App& root, const CLI::ParseError& error,
   if (error.get_exit_code() == static_cast<int>(CLI::ExitCodes::Success)) {
     std::ostringstream help;
     root.exit(error, help, help);
-    Output out;
-    out.write(help.str());
-    return out.finish(Exit::pass);
+    return print_result(help.str());
   }
   const std::string wrong = wrong_word(root, words);
   return refuse(wrong.empty() ? fmt::format("{} (see --help)", error.what()) : wrong);
@@ -71,9 +69,9 @@ Exit report(const Target& target, CLI::App& root, const CLI::ParseError& error,
 
 /// Prints which assertion failed and how to repeat the run, and ends the process.
 void end_on_assertion(const AssertInfo& info) {
-  if (Output* story = CurrentStory::output()) story->flush();
+  if (Output* story = CurrentStory::value()) story->flush();
   complain(fmt::format("assertion failed: {} ({}:{})", info.expression, info.file, info.line));
-  const std::string& command = CurrentRun::command();
+  const std::string& command = CurrentRun::value();
   if (!command.empty()) complain(fmt::format("to repeat it: {}", command));
   ::_exit(static_cast<int>(Exit::assertion));
 }
@@ -87,12 +85,9 @@ void set_action(CLI::App& command, Action& chosen, Action action) {
 std::expected<Action, Exit> read_command_line(const Target& target, Subcommands commands,
                                               std::span<const std::string> words) {
   // An action may refer to its command, so it keeps them all alive.
-  const auto root = std::make_shared<CLI::App>(
-      !target.provides(Needs::our_raft)
-          ? fmt::format("A simulator that tests {}", target.name())
-          : fmt::format("A cluster that replicates {}, and the simulator that tests it",
-                        target.name()),
-      std::string{program_name()});
+  const auto root =
+      std::make_shared<CLI::App>(fmt::format(fmt::runtime(target.kind->description), target.name()),
+                                 std::string{program_name()});
   root->require_subcommand(1);
   root->set_version_flag("--version", [target] { return version_line(target); });
   Action action;
@@ -108,7 +103,7 @@ std::expected<Action, Exit> read_command_line(const Target& target, Subcommands 
     action = [wrap, action](const Target& tested) { return wrap(tested, action); };
   }
   return [root, action](const Target& tested) {
-    if (root->get_subcommands().front()->get_name() == "sim") end_on_signals();
+    if (root->get_subcommands().front()->get_name() == "sim") exit_on_signals();
     return action(tested);
   };
 }
@@ -130,4 +125,4 @@ int run_command(const Target& target, Subcommands commands, int argc, char** arg
   }
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -9,7 +9,7 @@
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/help_table.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 struct Subcommand {
   std::string_view name;  // the name that `add` gives it
@@ -42,4 +42,4 @@ std::expected<Action, Exit> read_command_line(const Target& target, Subcommands 
 /// Runs the subcommand that the command line names. Returns the exit code.
 int run_command(const Target& target, Subcommands commands, int argc, char** argv);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -16,7 +16,7 @@ namespace CLI {
 class App;
 }
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 using AddCommand = void(CLI::App& parent, Action& action);
 
@@ -51,4 +51,4 @@ AddOptions add_node_options;
 /// "snowflk 0.2.0+0123456789ab": which build this is.
 std::string version_line(const Target& target);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -14,7 +14,7 @@
 #include "sim/scenario/syntax/form.hpp"
 #include "tools/cli/base/help_table.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 constexpr std::size_t kHelpColumns = 98;
@@ -94,8 +94,8 @@ void complete_help_of(const Target& target, CLI::App& command) {
   for (CLI::Option* option : command.get_options()) {
     const std::string_view value = value_name(words, option->get_name());
     if (!value.empty()) option->option_text(std::string{value});
-    if (option->get_name() == "--mode" && !target.provides(Needs::our_raft)) {
-      option->description("This program has only the mode protocol");
+    if (option->get_name() == "--mode" && !target.kind->mode_help.empty()) {
+      option->description(std::string{target.kind->mode_help});
     }
   }
   const CommandHelp* help = help_of(words);
@@ -175,9 +175,7 @@ void complete_help(const Target& target, CLI::App& root) {
 }
 
 Exit print_help(const CLI::App& command, Exit verdict) {
-  Output out;
-  out.write(help_text(command));
-  return out.finish(verdict);
+  return print_result(help_text(command), verdict);
 }
 
 std::string wrong_word(const CLI::App& root, std::span<const std::string> words) {
@@ -196,4 +194,4 @@ std::string wrong_word(const CLI::App& root, std::span<const std::string> words)
                      fmt::join(subcommand_names(*command), ", "));
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

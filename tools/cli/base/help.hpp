@@ -8,7 +8,7 @@
 
 #include "tools/cli/base/commands.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 std::vector<const CLI::App*> subcommands_of(const CLI::App& command);
 /// Null if `command` has none of that name.
@@ -33,4 +33,4 @@ std::string unknown_command(const CLI::App& parent, std::string_view word);
 /// unknown option, or about a missing subcommand. Empty if there is none of these.
 std::string wrong_word(const CLI::App& root, std::span<const std::string> words);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

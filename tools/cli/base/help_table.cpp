@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 using Codes = std::vector<ExitMeaning>;
@@ -442,4 +442,4 @@ std::string_view value_name(std::string_view command, std::string_view option) {
   return {};
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -7,7 +7,7 @@
 
 #include "sim/host/base/target.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 struct Example {
   std::string_view words;  // they follow the program's name
@@ -32,4 +32,4 @@ const CommandHelp* help_of(std::string_view command);
 /// "FILE" for "--page". Empty for a plain number, and where the command names the value itself.
 std::string_view value_name(std::string_view command, std::string_view option);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -7,7 +7,7 @@
 
 #include <CLI/CLI.hpp>
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 /// The limit of cgroup v2 in cores, rounded up; 0 if there is none.
@@ -39,4 +39,4 @@ void add_jobs_option(CLI::App& command, u32& jobs, const std::string& help, u32 
       ->option_text("N|all");
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

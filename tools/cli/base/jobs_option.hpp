@@ -6,7 +6,7 @@
 #include "core/base/types.hpp"
 #include "tools/cli/base/commands.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 /// It takes 1 to `most`, or "all" for the cores that this process may use.
 void add_jobs_option(CLI::App& command, u32& jobs, const std::string& help, u32 most = 1024);
@@ -15,4 +15,4 @@ void add_jobs_option(CLI::App& command, u32& jobs, const std::string& help, u32 
 /// container's does. At least 1.
 u32 usable_cores();
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 inline std::string lowered(std::string_view text) {
   std::string lower{text};
@@ -12,4 +12,4 @@ inline std::string lowered(std::string_view text) {
   return lower;
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 bool is_file(const std::string& path) { return !path.empty() && path != "-"; }
@@ -40,4 +40,4 @@ std::optional<std::string> overwriting(const std::vector<OutputFile>& outputs,
   return std::nullopt;
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 /// A file that an option tells the command to write.
 struct OutputFile {
@@ -19,4 +19,4 @@ struct OutputFile {
 std::optional<std::string> overwriting(const std::vector<OutputFile>& outputs,
                                        const std::string& input);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

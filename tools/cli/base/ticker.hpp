@@ -9,7 +9,7 @@
 #include <thread>
 #include <utility>
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 class Ticker {
  public:
@@ -30,4 +30,4 @@ class Ticker {
   std::jthread thread_;
 };
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

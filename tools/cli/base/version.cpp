@@ -6,7 +6,7 @@
 #include "sim/host/base/output.hpp"
 #include "tools/cli/base/commands.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 #if defined(__SANITIZE_ADDRESS__)
@@ -42,4 +42,4 @@ void add_version(CLI::App& root, Action& action) {
              [verbose](const Target& target) { return run(target, verbose->count() > 0); });
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -4,14 +4,13 @@
 #include <filesystem>
 #include <fstream>
 #include <memory>
-#include <system_error>
 #include <vector>
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
 #include "sim/host/base/output.hpp"
-#include "sim/host/base/program_id.hpp"
+#include "sim/host/base/target.hpp"
 #include "sim/host/campaign/campaign_report.hpp"
 #include "sim/host/campaign/campaign_results.hpp"
 #include "sim/host/campaign/campaign_run.hpp"
@@ -21,7 +20,7 @@
 #include "tools/cli/base/jobs_option.hpp"
 #include "tools/cli/run/run_many.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 constexpr u64 kSeedsByDefault = 1'000'000;
@@ -38,12 +37,10 @@ struct RunArguments {
   std::string out;
   std::string budget;
   std::string twice = "5%";
-  u64 failures_max = 0;
   bool fail_fast = false;
   bool print_directory = false;
   bool ledger = false;
-  unsigned jobs = 0;  // 0: a worker for each core
-  bool json = false;
+  SearchOptions search{.jobs = 0};  // 0 jobs: one for each core
 };
 
 std::string environment_or(const char* name, const char* otherwise) {
@@ -60,26 +57,16 @@ bool is_plain_name(std::string_view name) {
   return !name.starts_with('.') && name.size() <= 100 && std::ranges::all_of(name, plain);
 }
 
-OrExit<sim::SeedRange> all_seeds(const RunArguments& arguments) {
-  if (arguments.seeds.empty()) {
-    const u64 count = arguments.count == 0 ? kSeedsByDefault : arguments.count;
-    return sim::SeedRange{.first = 1, .last = count};
-  }
-  const auto seeds = parse_seeds(arguments.seeds);
-  if (!seeds) return std::unexpected(refuse("--seeds: " + seeds.error()));
-  return *seeds;
-}
-
 OrExit<ShardIdentity> identity_of(const RunArguments& arguments, const Loaded& loaded) {
-  const auto seeds = all_seeds(arguments);
-  if (!seeds) return std::unexpected(seeds.error());
+  const sim::SeedRange counted{1, arguments.count == 0 ? kSeedsByDefault : arguments.count};
+  const auto seeds = arguments.seeds.empty() ? counted : parse_seeds(arguments.seeds);
+  if (!seeds) return usage_error("--seeds: {}", seeds.error());
   const auto shard = wanted_shard(arguments.shard, arguments.shards,
                                   !arguments.seeds.empty() || arguments.count != 0);
   if (!shard) return std::unexpected(shard.error());
   if (!seeds_of(*seeds, *shard)) {
-    return std::unexpected(
-        refuse(fmt::format("{} shards are too many for {} seeds: some would have none",
-                           shard->count, size_of(*seeds))));
+    return usage_error("{} shards are too many for {} seeds: some would have none", shard->count,
+                       size_of(*seeds));
   }
   const auto twice = twice_ppm_of(arguments.twice);
   if (!twice) return std::unexpected(twice.error());
@@ -103,29 +90,6 @@ OrExit<ShardIdentity> identity_of(const RunArguments& arguments, const Loaded& l
   return identity;
 }
 
-OrExit<ShardOptions> options_of(const RunArguments& arguments) {
-  const auto budget = parse_budget(arguments.budget);
-  if (!budget) return std::unexpected(budget.error());
-  ShardOptions options{.out = arguments.out,
-                       .limits = {arguments.jobs == 0 ? usable_cores() : arguments.jobs, *budget},
-                       .failures_max = {},
-                       .json = arguments.json};
-  if (options.out.empty()) options.out = environment_or("TEST_UNDECLARED_OUTPUTS_DIR", "campaigns");
-  if (arguments.failures_max != 0) options.failures_max = arguments.failures_max;
-  if (arguments.fail_fast) options.failures_max = 1;
-  return options;
-}
-
-/// Bazel expects a test that supports shards to touch this file. Returns false, after printing why,
-/// if it cannot be touched.
-bool tell_bazel() {
-  const char* const file = environment("TEST_SHARD_STATUS_FILE");
-  if (file == nullptr || *file == '\0' || std::ofstream{file, std::ios::app}) return true;
-  complain(
-      fmt::format("TEST_SHARD_STATUS_FILE: {}: {}", file, std::generic_category().message(errno)));
-  return false;
-}
-
 Exit run(const Target& target, const RunArguments& arguments) {
   const auto loaded =
       with_scope(arguments.scenario.empty() ? swarm_of(target, arguments.swarm)
@@ -134,15 +98,22 @@ Exit run(const Target& target, const RunArguments& arguments) {
   if (!loaded) return loaded.error();
   const auto identity = identity_of(arguments, *loaded);
   if (!identity) return identity.error();
-  const auto options = options_of(arguments);
-  if (!options) return options.error();
-  if (arguments.print_directory) {
-    Output out;
-    out.line((std::filesystem::path{options->out} / identity->campaign).string());
-    return out.finish(Exit::pass);
+  const auto budget = parse_budget(arguments.budget);
+  if (!budget) return budget.error();
+  std::filesystem::path out = arguments.out;
+  if (out.empty()) out = environment_or("TEST_UNDECLARED_OUTPUTS_DIR", "campaigns");
+  if (arguments.print_directory) return print_result((out / identity->campaign).string() + '\n');
+
+  // Bazel expects a test that supports shards to touch this file.
+  const std::string status_file = environment_or("TEST_SHARD_STATUS_FILE", "");
+  if (!status_file.empty() && !std::ofstream{status_file, std::ios::app}) {
+    return refuse(io_problem("TEST_SHARD_STATUS_FILE: " + status_file, errno));
   }
-  if (!tell_bazel()) return Exit::environment;
-  return run_shard(*loaded, *identity, *options);
+  SearchOptions options = arguments.search;
+  options.budget = *budget;
+  if (options.jobs == 0) options.jobs = usable_cores();
+  if (arguments.fail_fast) options.failures_max = 1;
+  return run_shard(*loaded, *identity, out, options);
 }
 
 /// Replaces CLI11's check, whose message names the largest double in 309 digits.
@@ -181,11 +152,12 @@ void add_run(CLI::App& campaign, Action& action) {
   command->add_option("--twice", to.twice, "The share of seeds to run twice and compare [5%]");
   command->add_flag("--ledger", to.ledger, "Count which faults met which phase of the protocol");
   auto* most =
-      command->add_option("--max-failures", to.failures_max, "Stop after this many failures")
+      command->add_option("--max-failures", to.search.failures_max, "Stop after this many failures")
           ->check(at_least_one);
   command->add_flag("--fail-fast", to.fail_fast, "Stop after the first failure")->excludes(most);
-  add_jobs_option(*command, to.jobs, "How many seeds run at the same time [one for each core]");
-  command->add_flag("--json", to.json, "Print JSON objects instead of text");
+  add_jobs_option(*command, to.search.jobs,
+                  "How many seeds run at the same time [one for each core]");
+  command->add_flag("--json", to.search.json, "Print JSON objects instead of text");
   command->add_flag("--print-directory", to.print_directory,
                     "Print the directory of this campaign's results, and run nothing");
   set_action(*command, action, arguments, run);
@@ -216,9 +188,7 @@ Exit merge(const MergeArguments& arguments) {
   const auto merged = merge_of(arguments.from);
   if (!merged) return merged.error();
   if (const auto problem = write_file(arguments.into, to_text(*merged))) return refuse(*problem);
-  Output out;
-  out.write(summary_of(*merged));
-  return out.finish(exit_of(*merged));
+  return print_result(summary_of(*merged), exit_of(*merged));
 }
 
 Exit report(const MergeArguments& arguments) {
@@ -230,29 +200,18 @@ Exit report(const MergeArguments& arguments) {
     into = (std::filesystem::is_directory(first) ? first : first.parent_path()) / "report.html";
   }
   if (const auto problem = write_file(into, html_report(*merged))) return refuse(*problem);
-  Output out;
-  out.line(into);
-  return out.finish(Exit::pass);
+  return print_result(into + '\n');
 }
 
-void add_merge(CLI::App& campaign, Action& action) {
-  auto* command = campaign.add_subcommand("merge", "Merge the results of many shards");
-  const auto arguments = std::make_shared<MergeArguments>();
-  arguments->into = "merged.ndjson";
-  command->add_option("DIR", arguments->from, "Directories with results, and merged files")
+/// Adds the options of a command that reads results and writes one file.
+std::shared_ptr<MergeArguments> add_merge_options(CLI::App& command, const char* into,
+                                                  const char* into_help) {
+  auto arguments = std::make_shared<MergeArguments>();
+  arguments->into = into;
+  command.add_option("DIR", arguments->from, "Directories with results, and merged files")
       ->required();
-  command->add_option("--into", arguments->into, "The file to write [merged.ndjson]");
-  set_action(*command, action, arguments, merge);
-}
-
-void add_report(CLI::App& campaign, Action& action) {
-  auto* command = campaign.add_subcommand("report", "Write the results as one HTML page");
-  const auto arguments = std::make_shared<MergeArguments>();
-  command->add_option("DIR", arguments->from, "Directories with results, and merged files")
-      ->required();
-  command->add_option("--into", arguments->into,
-                      "The page to write [report.html in the first DIR]");
-  set_action(*command, action, arguments, report);
+  command.add_option("--into", arguments->into, into_help);
+  return arguments;
 }
 
 }  // namespace
@@ -261,8 +220,12 @@ void add_sim_campaign(CLI::App& sim, Action& action) {
   auto* campaign = sim.add_subcommand("campaign", "Run many seeds on many machines");
   campaign->require_subcommand(1);
   add_run(*campaign, action);
-  add_merge(*campaign, action);
-  add_report(*campaign, action);
+  CLI::App& merging = *campaign->add_subcommand("merge", "Merge the results of many shards");
+  auto arguments = add_merge_options(merging, "merged.ndjson", "The file to write [merged.ndjson]");
+  set_action(merging, action, arguments, merge);
+  CLI::App& reporting = *campaign->add_subcommand("report", "Write the results as one HTML page");
+  arguments = add_merge_options(reporting, "", "The page to write [report.html in the first DIR]");
+  set_action(reporting, action, arguments, report);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -1,17 +1,15 @@
 // `snowflk sim check HISTORY`: checks whether a recorded history is linearizable. The history may
 // come from any system; docs/test/HISTORIES.md describes the forms that can be read and written.
 #include <chrono>
-#include <cstdio>
-#include <sstream>
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include "core/trace/json.hpp"
-#include "sim/history/first_values.hpp"
 #include "sim/history/history_text.hpp"
 #include "sim/history/linearizability.hpp"
+#include "sim/history/read/first_values.hpp"
 #include "sim/history/sessions.hpp"
 #include "sim/host/base/build_id.hpp"
 #include "sim/host/base/files.hpp"
@@ -19,12 +17,12 @@
 #include "sim/host/base/status_line.hpp"
 #include "sim/host/base/viewer_page.hpp"
 #include "sim/host/run/run_report.hpp"
-#include "sim/page/history_page.hpp"
+#include "sim/page/history/history_page.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/overwriting.hpp"
 #include "tools/cli/base/ticker.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 struct CheckArguments {
@@ -34,7 +32,7 @@ struct CheckArguments {
   std::string export_file;
   std::string page;
   std::optional<std::string> initial;
-  u64 steps_max = sim::LinearLimits{}.steps_max;
+  sim::LinearLimits limits;
 };
 
 std::optional<sim::HistoryForm> parse_form(std::string_view name) {
@@ -60,7 +58,7 @@ Exit export_history(const sim::History& history, const CheckArguments& arguments
 
 /// The page of the history, with the longest order of each key.
 std::string page_of(const sim::History& history, const sim::LinearVerdict& verdict,
-                    const sim::LinearLimits& limits, const CheckArguments& arguments) {
+                    const CheckArguments& arguments) {
   std::string again = fmt::format("{} sim check {}", program_name(), shell_word(arguments.file));
   if (arguments.initial) again += " --initial " + shell_word(*arguments.initial);
   std::string run;
@@ -73,17 +71,13 @@ std::string page_of(const sim::History& history, const sim::LinearVerdict& verdi
       .member("build", build_id())
       .member("repro", again)
       .end_object();
-  const auto keys = sim::longest_orders(history, verdict, limits);
+  const auto keys = sim::longest_orders(history, verdict, arguments.limits);
   return page_with(sim::page::history_page(history, keys, verdict.operations, "\"run\":" + run));
 }
 
 Exit exit_of(sim::Judgement judgement) {
-  switch (judgement) {
-    case sim::Judgement::linearizable: return Exit::pass;
-    case sim::Judgement::not_linearizable: return Exit::linearizability;
-    case sim::Judgement::undecided: return Exit::unfinished;
-  }
-  return Exit::assertion;
+  if (judgement == sim::Judgement::linearizable) return Exit::pass;
+  return judgement == sim::Judgement::undecided ? Exit::unfinished : Exit::linearizability;
 }
 
 std::string as_json(const sim::History& history, const sim::LinearVerdict& verdict) {
@@ -126,11 +120,9 @@ auto with_clock(const std::string& what, Work work) {
 }
 
 Exit run_check(const CheckArguments& arguments) {
-  std::vector<OutputFile> outputs{{"--to", arguments.export_file}};
-  if (!arguments.page.empty()) outputs.push_back({"--page", arguments.page});
-  if (const auto lost = overwriting(outputs, arguments.file)) {
-    return refuse(*lost);
-  }
+  const auto lost =
+      overwriting({{"--to", arguments.export_file}, {"--page", arguments.page}}, arguments.file);
+  if (lost) return refuse(*lost);
   const auto text = read_file(arguments.file);
   if (!text) return refuse(text.error());
   sim::SkippedLines skipped;
@@ -151,21 +143,18 @@ Exit run_check(const CheckArguments& arguments) {
     const Exit exported = export_history(*history, arguments);
     if (exported != Exit::pass || arguments.export_file == "-") return exported;
   }
-  sim::LinearLimits limits;
-  limits.steps_max = arguments.steps_max;
   const sim::LinearVerdict verdict =
       with_clock(fmt::format("looking for an order of {} operations", history->operations().size()),
-                 [&] { return judge_linearizable(*history, limits); });
+                 [&] { return judge_linearizable(*history, arguments.limits); });
   if (!arguments.page.empty()) {
     const std::string page = with_clock("looking for the longest orders", [&] {
       const auto merged = sim::merge_calls(*history);
-      return page_of(merged ? merged->history : *history, verdict, limits, arguments);
+      return page_of(merged ? merged->history : *history, verdict, arguments);
     });
     if (!overwrite_file(arguments.page, page)) return Exit::environment;
   }
-  Output out;
-  out.line(arguments.json ? as_json(*history, verdict) : report_text(*history, verdict));
-  return out.finish(exit_of(verdict.judgement));
+  return print_line(arguments.json ? as_json(*history, verdict) : report_text(*history, verdict),
+                    exit_of(verdict.judgement));
 }
 
 }  // namespace
@@ -188,7 +177,7 @@ void add_sim_check(CLI::App& sim, Action& action) {
   check.add_option("--page", arguments->page,
                    "Write a page that draws the history to this file; see docs/try/PAGE.md");
   check.add_option("--initial", arguments->initial, "The value that every key has at first [none]");
-  check.add_option("--steps", arguments->steps_max,
+  check.add_option("--steps", arguments->limits.steps_max,
                    "Give up after this many steps of the search, with exit code 8");
   set_action(check, action, [arguments](const Target&) {
     if (arguments->export_file.empty()) arguments->export_file = "-";
@@ -196,4 +185,4 @@ void add_sim_check(CLI::App& sim, Action& action) {
   });
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -12,10 +12,11 @@
 
 #include "core/bitcask/format/directory_ids.hpp"
 #include "real/admin/directory_copy.hpp"
+#include "real/os/text.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/data/messages.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 struct CopyArguments {
@@ -28,20 +29,16 @@ struct CopyArguments {
   std::vector<u32> members;
 };
 
-std::string numbers_of(const std::vector<NodeId>& ids) {
-  std::string text;
-  for (const NodeId id : ids) text += (text.empty() ? "" : ",") + std::to_string(id.value);
-  return text;
-}
+using real::join_ids;
 
 bool members_have_changed(const real::CopySource& source) {
   return source.ids && !source.ids->members.empty();
 }
 
-std::expected<real::NewOwner, std::string> owner_of(const CopyArguments& arguments,
-                                                    const real::CopySource& source) {
+std::expected<real::RestoreTarget, std::string> owner_of(const CopyArguments& arguments,
+                                                         const real::CopySource& source) {
   const bitcask::Manifest& old = source.manifest;
-  real::NewOwner owner{.identity = old.identity, .members = {}};
+  real::RestoreTarget owner{.identity = old.identity, .members = {}};
   if (arguments.cluster != 0) owner.identity.cluster = {arguments.cluster};
   if (arguments.node != 0) owner.identity.node = {arguments.node};
   for (const u32 member : arguments.members) owner.members.push_back({member});
@@ -49,7 +46,7 @@ std::expected<real::NewOwner, std::string> owner_of(const CopyArguments& argumen
   std::ranges::sort(owner.members);
   if (arguments.members.empty() && owner.members.size() > bitcask::kIdsMax) {
     return std::unexpected{fmt::format(
-        "the backup has the members {}: choose 1 to 9 with --members", numbers_of(owner.members))};
+        "the backup has the members {}: choose 1 to 9 with --members", join_ids(owner.members))};
   }
   if (owner.members.size() > bitcask::kIdsMax ||
       std::ranges::adjacent_find(owner.members) != owner.members.end()) {
@@ -58,7 +55,7 @@ std::expected<real::NewOwner, std::string> owner_of(const CopyArguments& argumen
   if (!std::ranges::binary_search(owner.members, owner.identity.node)) {
     return std::unexpected{
         fmt::format("node {} is not among the members ({}): see --node-id and --members",
-                    owner.identity.node.value, numbers_of(owner.members))};
+                    owner.identity.node.value, join_ids(owner.members))};
   }
   // Members that have joined the old cluster would dial the new one, whose log differs.
   const bool has_changed = members_have_changed(source);
@@ -91,7 +88,7 @@ void warn_unless_it_may_lead(const real::CopySource& source, LogIndex last) {
 Exit run(const Target& target, const CopyArguments& arguments) {
   auto source = real::CopySource::open(arguments.from, target.user_type());
   if (!source) return refuse(source.error());
-  std::optional<real::NewOwner> owner;
+  std::optional<real::RestoreTarget> owner;
   if (arguments.restores) {
     const auto wanted = owner_of(arguments, *source);
     if (!wanted) return refuse(wanted.error());
@@ -99,10 +96,10 @@ Exit run(const Target& target, const CopyArguments& arguments) {
   }
   const auto made = copy_directory(*source, arguments.to, owner);
   if (!made) return refuse(made.error());
-  if (made->damaged_values != 0) {
+  if (made->corrupt_values != 0) {
     complain(fmt::format(
         "{}: values that are marked as damaged: {}; the command inspect lists their keys",
-        arguments.to, made->damaged_values));
+        arguments.to, made->corrupt_values));
   }
   if (!owner) warn_unless_it_may_lead(*source, made->last_index);
   warn_of_state(source->ids);
@@ -112,7 +109,7 @@ Exit run(const Target& target, const CopyArguments& arguments) {
     complain(
         "counters are back at their values in the backup. Before clients connect, raise each "
         "counter of fencing tokens above all tokens that were ever given, such as with INCRBY");
-    const std::string numbers = numbers_of(owner->members);
+    const std::string numbers = join_ids(owner->members);
     members = arguments.json ? R"(,"members":[)" + numbers + "]" : " members=" + numbers;
     if (arguments.members.empty() && members_have_changed(*source)) {
       complain(
@@ -125,10 +122,8 @@ Exit run(const Target& target, const CopyArguments& arguments) {
   const std::string_view form =
       arguments.json ? R"({{"cluster":{},"node":{},"entries":{},"files":{},"bytes":{}{}}})"
                      : "cluster={} node={} entries={} files={} bytes={}{}";
-  Output out;
-  out.line(fmt::format(fmt::runtime(form), whose.cluster.value, whose.node.value,
-                       made->last_index.value, made->files, made->bytes, members));
-  return out.finish(Exit::pass);
+  return print_line(fmt::format(fmt::runtime(form), whose.cluster.value, whose.node.value,
+                                made->last_index.value, made->files, made->bytes, members));
 }
 
 void finish_copy_command(CLI::App& command, const std::shared_ptr<CopyArguments>& arguments,
@@ -173,4 +168,4 @@ void add_restore(CLI::App& root, Action& action) {
       "Restore all nodes from the same backup. For one lost disk, see the command member replace.");
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -13,7 +13,7 @@
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/data/messages.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 using bitcask::Recovery;
@@ -26,20 +26,9 @@ struct InspectArguments {
   bool records = false;
 };
 
-Exit exit_of_recovery(const Recovery& recovery) {
-  switch (recovery.step()) {
-    case RecoveryStep::done: return Exit::pass;
-    case RecoveryStep::refused: return Exit::safety;
-    case RecoveryStep::idle:
-    case RecoveryStep::meta:
-    case RecoveryStep::manifest:
-    case RecoveryStep::log_end:
-    case RecoveryStep::segments:
-    case RecoveryStep::unlisted:
-    case RecoveryStep::tail:
-    case RecoveryStep::failed: return Exit::environment;
-  }
-  return Exit::environment;
+Exit exit_of_recovery(RecoveryStep step) {
+  if (step == RecoveryStep::done) return Exit::pass;
+  return step == RecoveryStep::refused ? Exit::safety : Exit::environment;
 }
 
 /// Says what keeps a node out of its cluster, even if all data are intact.
@@ -63,20 +52,19 @@ Exit run(const Target& target, const InspectArguments& arguments) {
       recovery.judgement().rot
           ? recovery.judgement()
           : bitcask::judge_log(recovery.scans(), manifest.start, manifest.witnessed);
-  real::RecordsWanted wanted =
-      arguments.verify ? real::RecordsWanted::damaged : real::RecordsWanted::none;
-  if (arguments.records) wanted = real::RecordsWanted::all;
-  real::SnapshotReport snapshot = judge_snapshot(manifest, *directory, wanted);
+  real::RecordFilter wanted =
+      arguments.verify ? real::RecordFilter::corrupt : real::RecordFilter::none;
+  if (arguments.records) wanted = real::RecordFilter::all;
+  real::SnapshotReport snapshot = check_snapshot(manifest, *directory, wanted);
   const auto ids = directory->ids();
-  snapshot.is_outvoted = ids && ids->differs;
+  snapshot.has_diverged = ids && ids->differs;
   warn_of_state(ids);
   warn_of_membership(*directory, recovery.meta());
   if (directory->failure()) return refuse(*directory->failure());
-  Output out;
-  out.line(arguments.json ? inspect_as_json(recovery, judgement, snapshot)
-                          : inspect_as_text(recovery, judgement, snapshot));
+  const auto format = arguments.json ? real::inspect_as_json : real::inspect_as_text;
   const bool intact = !snapshot.needs_rebuild() && snapshot.values_are_intact();
-  return out.finish(intact ? exit_of_recovery(recovery) : Exit::safety);
+  return print_line(format(recovery, judgement, snapshot),
+                    intact ? exit_of_recovery(recovery.step()) : Exit::safety);
 }
 
 }  // namespace
@@ -95,4 +83,4 @@ void add_inspect(CLI::App& root, Action& action) {
   set_action(*command, action, arguments, run);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -4,7 +4,9 @@
 #include "real/admin/data_directory.hpp"
 #include "sim/host/base/output.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
+
+using host::refuse;
 
 /// Prints the error and returns its exit code.
 inline Exit refuse(const real::AdminError& error) {
@@ -22,4 +24,4 @@ inline void warn_of_state(const std::optional<bitcask::DirectoryIds>& ids) {
                           "of another member, and may hold wrong data");
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

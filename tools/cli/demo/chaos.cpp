@@ -2,20 +2,19 @@
 
 #include <algorithm>
 #include <array>
-#include <fstream>
 
 #include <fmt/format.h>
 
 #include "core/base/quantity.hpp"
-#include "real/client/cluster_view.hpp"
 #include "real/os/clock.hpp"
 #include "sim/history/history_text.hpp"
 #include "sim/history/linearizability.hpp"
+#include "sim/host/base/files.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/host/base/viewer_page.hpp"
 #include "tools/cli/demo/node_call.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 constexpr unsigned kClients = 5;
@@ -156,40 +155,29 @@ Exit Chaos::finish() {
   const std::string repeat =
       fmt::format("{} demo --chaos {} --for {}", program_name(), seed_, print(lasts_));
   Output out;
-  const auto write = [&](const std::string& file, std::string_view text) {
-    std::ofstream to{file, std::ios::binary};
-    to << text << std::flush;
-    if (!to) complain(file + ": cannot be written");
-    return static_cast<bool>(to);
-  };
   const bool wrong = verdict.judgement == sim::Judgement::not_linearizable;
   bool written = true;
   if (wrong) {
     out.line(verdict.sentence);
     const auto history = sim::write_history(history_, sim::HistoryForm::ndjson);
-    written = history && write(name + ".ndjson", *history);
+    written = history && overwrite_file(name + ".ndjson", *history);
     if (written) out.line(fmt::format("what clients saw: {}.ndjson (sim check)", name));
   }
   const std::string run = recording_.pack_for_file(
       "Real nodes met random faults while five clients used them.", repeat, verdict.sentence);
-  written = write(name + ".html", page_with(run)) && written;
+  written = overwrite_file(name + ".html", page_with(run)) && written;
   if (written) out.line(fmt::format("to look at it: open {}.html", name));
-  u64 unknown = 0;
-  for (const sim::Operation& operation : history_.operations()) {
-    unknown += operation.outcome == sim::Outcome::ok || operation.outcome == sim::Outcome::failed
-                   ? 0U
-                   : 1U;
-  }
+  const auto unknown = std::ranges::count_if(history_.operations(), [](const sim::Operation& it) {
+    return it.outcome != sim::Outcome::ok && it.outcome != sim::Outcome::failed;
+  });
+  const bool passed = verdict.judgement == sim::Judgement::linearizable;
+  const std::string_view otherwise = wrong ? "linearizability" : "undecided";
   out.line(fmt::format("verdict={} seed={} kills={} pauses={} cuts={} operations={} unknown={}",
-                       wrong                                            ? "linearizability"
-                       : verdict.judgement == sim::Judgement::undecided ? "undecided"
-                                                                        : "pass",
-                       seed_, counts_[1], counts_[2], counts_[3], history_.operations().size(),
-                       unknown));
+                       passed ? "pass" : otherwise, seed_, counts_[1], counts_[2], counts_[3],
+                       history_.operations().size(), unknown));
   if (wrong) return out.finish(Exit::linearizability);
   if (!written) return out.finish(Exit::environment);
-  const bool decided = verdict.judgement == sim::Judgement::linearizable;
-  return out.finish(decided ? Exit::pass : Exit::unfinished);
+  return out.finish(passed ? Exit::pass : Exit::unfinished);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -16,15 +16,12 @@
 #include "tools/cli/demo/order_queue.hpp"
 #include "tools/cli/demo/recording.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 class Chaos {
  public:
   /// It harms the nodes that `recording` has now. Both references must outlive it.
   Chaos(u64 seed, Duration lasts, Recording& recording, OrderQueue& orders);
-  Chaos(const Chaos&) = delete;
-  Chaos& operator=(const Chaos&) = delete;
-  ~Chaos() = default;
 
   /// Starts the clients. From now on, the demo gets commands, the last one "quit".
   void begin();
@@ -57,4 +54,4 @@ class Chaos {
   std::jthread breaker_;  // the last member: it stops the others
 };
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -26,7 +26,7 @@
 #include "tools/cli/demo/live_page.hpp"
 #include "tools/cli/demo/node_actions.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 using real::LocalCluster;
@@ -59,6 +59,8 @@ struct DemoGround {
   const Target& target;
 };
 
+Exit lacks(const real::Failure& failure) { return report_error(Exit::environment, failure.text); }
+
 /// The demo from the start of its nodes to the command `quit`.
 class Demo {
  public:
@@ -75,10 +77,9 @@ class Demo {
   Exit run(u16 page_port, Chaos* chaos);
 
  private:
-  bool start(u16 page_port);
+  Exit start(u16 page_port);
   void take_signals();
   [[nodiscard]] bool majority_runs();
-  void tell_why_nodes_ended();
   void on_input();
   void on_line(const std::string& line);
   void on_node(const std::string& word, const std::string& number);
@@ -96,32 +97,29 @@ class Demo {
   bool quit_ = false;
 };
 
-bool Demo::start(u16 page_port) {
+Exit Demo::start(u16 page_port) {
   auto server = PageServer::start(
       page_port, [this](const HttpRequest& request) { return page_.answer(request); });
-  if (!server) {
-    complain(server.error().text);
-    return false;
-  }
+  if (!server) return lacks(server.error());
   server_ = std::move(*server);
   for (const NodeView& node : ground_.recording.nodes()) {
     ground_.recording.note(node.id, Deed::started, "starts");
   }
-  if (auto started = cluster_.start_all(); !started) {
-    complain(started.error().text);
-    return false;
-  }
+  if (auto started = cluster_.start_all(); !started) return lacks(started.error());
   const auto is_over = [this] {
     take_signals();
     return quit_ || !majority_runs();
   };
-  if (cluster_.wait_for_leader(kLeaderPatience, is_over) != nullptr || quit_) return true;
+  if (cluster_.wait_for_leader(kLeaderPatience, is_over) != nullptr || quit_) return Exit::pass;
   if (majority_runs()) {
-    complain("the nodes elected no leader; their logs: " + ground_.directory + "/node*.log");
-  } else {
-    tell_why_nodes_ended();
+    return lacks({"the nodes elected no leader; their logs: " + ground_.directory + "/node*.log"});
   }
-  return false;
+  for (auto& node : cluster_.nodes()) {
+    const auto end = node.process ? node.process->ended() : std::nullopt;
+    if (!end) continue;
+    complain(fmt::format("node {} {}: {}", node.id.value, phrase_end(*end), last_line(node.log)));
+  }
+  return Exit::environment;
 }
 
 void Demo::take_signals() {
@@ -132,17 +130,8 @@ void Demo::take_signals() {
 }
 
 bool Demo::majority_runs() {
-  std::size_t running = 0;
-  for (auto& node : cluster_.nodes()) running += node.running() ? 1U : 0U;
-  return running >= cluster_.majority();
-}
-
-void Demo::tell_why_nodes_ended() {
-  for (auto& node : cluster_.nodes()) {
-    const auto end = node.process ? node.process->ended() : std::nullopt;
-    if (!end) continue;
-    complain(fmt::format("node {} {}: {}", node.id.value, phrase_end(*end), last_line(node.log)));
-  }
+  const auto running = std::ranges::count_if(cluster_.nodes(), &LocalNode::running);
+  return std::cmp_greater_equal(running, cluster_.majority());
 }
 
 void Demo::on_node(const std::string& word, const std::string& number) {
@@ -192,14 +181,13 @@ void Demo::on_input() {
   if (got <= 0) input_open_ = false;
   typed_.append(buffer, static_cast<std::size_t>(std::max<ssize_t>(got, 0)));
   for (auto end = typed_.find('\n'); end != std::string::npos; end = typed_.find('\n')) {
-    const std::string line = typed_.substr(0, end);
+    on_line(typed_.substr(0, end));
     typed_.erase(0, end + 1);
-    on_line(line);
   }
 }
 
 Exit Demo::run(u16 page_port, Chaos* chaos) {
-  if (!start(page_port)) return Exit::environment;
+  if (const Exit started = start(page_port); started != Exit::pass) return started;
   if (!quit_) {
     teller_.cluster(cluster_, ground_.directory);
     teller_.help(server_.address, ground_.directory);
@@ -226,7 +214,7 @@ real::Result<real::Fd> open_signals() {
   for (const int number : {SIGINT, SIGTERM, SIGHUP, SIGCHLD}) ::sigaddset(&set, number);
   ::pthread_sigmask(SIG_BLOCK, &set, nullptr);
   real::Fd fd{::signalfd(-1, &set, SFD_CLOEXEC | SFD_NONBLOCK)};
-  if (!fd.open()) return std::unexpected{real::system_failure("make a signalfd")};
+  if (!fd.open()) return real::fail_errno("make a signalfd");
   return fd;
 }
 
@@ -239,17 +227,14 @@ real::Result<Place> find_place(const std::string& wanted) {
   std::error_code error;
   if (!wanted.empty()) {
     const bool made = std::filesystem::create_directories(wanted, error);
-    if (error) return std::unexpected{real::system_failure("make " + wanted, error.value())};
+    if (error) return real::fail_errno("make " + wanted, error.value());
     return Place{.path = std::filesystem::absolute(wanted), .made = made};
   }
   const auto above = std::filesystem::temp_directory_path(error);
-  if (error) {
-    return std::unexpected{
-        real::system_failure("use the temporary directory, see TMPDIR", error.value())};
-  }
+  if (error) return real::fail_errno("use the temporary directory, see TMPDIR", error.value());
   std::string name = (above / "snowflk-demo-XXXXXX").string();
   if (::mkdtemp(name.data()) == nullptr) {
-    return std::unexpected{real::system_failure("make a directory in " + above.string())};
+    return real::fail_errno("make a directory in " + above.string());
   }
   return Place{.path = name, .made = true};
 }
@@ -267,11 +252,6 @@ Exit run_on(const DemoGround& ground, const DemoOptions& options, u64 seed, Dura
   if (chaos && verdict == Exit::pass) verdict = chaos->finish();
   ground.cluster.stop_all(kLeaveMilliseconds);
   return verdict;
-}
-
-Exit lacks(const real::Failure& failure) {
-  complain(failure.text);
-  return Exit::environment;
 }
 
 Exit demo(const Target& target, const DemoOptions& options) {
@@ -352,4 +332,4 @@ void add_demo(CLI::App& root, Action& action) {
   set_action(command, action, options, demo);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

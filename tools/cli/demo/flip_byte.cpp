@@ -8,7 +8,7 @@
 
 #include "real/admin/data_directory.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 /// The last byte of the first payload in an intact batch; nothing: it has no payload.
@@ -51,28 +51,25 @@ std::optional<FlippedByte> choose_byte(const bitcask::Recovery& recovery) {
 
 real::Result<FlippedByte> flip_byte_of_log(const std::string& directory) {
   auto opened = real::DataDirectory::open(directory);
-  if (!opened) return std::unexpected{real::Failure{opened.error().message}};
+  if (!opened) return real::fail(opened.error().message);
   const bitcask::Recovery recovery = opened->recover();
   if (recovery.step() != bitcask::RecoveryStep::done) {
-    return std::unexpected{real::Failure{"its log is damaged already; restart it"}};
+    return real::fail("its log is damaged already; restart it");
   }
   const auto byte = choose_byte(recovery);
   if (!byte) {
-    return std::unexpected{
-        real::Failure{"its log has no committed command yet; restart it, and write two keys"}};
+    return real::fail("its log has no committed command yet; restart it, and write two keys");
   }
   const std::string path = directory + "/" + bitcask::file_name(byte->file);
   const real::Fd file{::open(path.c_str(), O_RDWR | O_CLOEXEC)};
   const auto offset = static_cast<off_t>(byte->offset);
   u8 value = 0;
   if (!file.open() || ::pread(file.get(), &value, 1, offset) != 1) {
-    return std::unexpected{real::system_failure("read " + path)};
+    return real::fail_errno("read " + path);
   }
   value = static_cast<u8>(~value);
-  if (::pwrite(file.get(), &value, 1, offset) != 1) {
-    return std::unexpected{real::system_failure("write " + path)};
-  }
+  if (::pwrite(file.get(), &value, 1, offset) != 1) return real::fail_errno("write " + path);
   return *byte;
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

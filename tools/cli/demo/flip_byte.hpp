@@ -6,7 +6,7 @@
 #include "core/bitcask/io/disk.hpp"
 #include "real/os/fd.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 struct FlippedByte {
   bitcask::FileId file;
@@ -18,4 +18,4 @@ struct FlippedByte {
 /// one would look like a write that the crash has torn. A failure changes nothing.
 real::Result<FlippedByte> flip_byte_of_log(const std::string& directory);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

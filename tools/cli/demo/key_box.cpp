@@ -1,12 +1,10 @@
 #include "tools/cli/demo/key_box.hpp"
 
 #include <algorithm>
-#include <array>
 
-#include "real/client/cluster_view.hpp"
 #include "real/os/clock.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 constexpr Duration kBoxPatience = seconds(6);  // longer than a server waits for an outcome
@@ -108,4 +106,4 @@ void KeyBox::keep_reading(const std::stop_token& stop, NodeId id) {
   }
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

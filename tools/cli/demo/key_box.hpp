@@ -7,11 +7,10 @@
 #include <optional>
 #include <string>
 #include <thread>
-#include <vector>
 
 #include "tools/cli/demo/witness.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 class KeyBox {
  public:
@@ -47,4 +46,4 @@ class KeyBox {
   std::map<u32, std::jthread> readers_;  // by node; the last member: they use the others
 };
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

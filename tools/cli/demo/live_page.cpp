@@ -7,7 +7,7 @@
 #include "sim/host/base/viewer_page.hpp"
 #include "tools/cli/demo/node_actions.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 constexpr std::size_t kBoxWordBytesMax = 1024;
@@ -120,4 +120,4 @@ HttpResponse LivePage::use_key(const HttpRequest& request) {
   return json_response(json_of(box_.ask(*node, *key, value)));
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

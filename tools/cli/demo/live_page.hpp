@@ -5,7 +5,7 @@
 #include "tools/cli/demo/order_queue.hpp"
 #include "tools/cli/demo/page_server.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 class LivePage {
  public:
@@ -28,4 +28,4 @@ class LivePage {
   KeyBox box_;
 };
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -8,7 +8,7 @@
 
 #include "sim/page/messages.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 constexpr std::array<std::string_view, 8> kMomentKinds{
@@ -114,41 +114,33 @@ std::string MomentColumns::pack(std::string_view about) {
 
 }  // namespace
 
-void Moments::Past::pass(const Moment& moment) {
-  for (const auto& [node, state] : moment.states) states[node] = state;
-}
-
 void Moments::add(Moment moment) {
   moments_.push_back(std::move(moment));
   if (moments_.size() <= most_) return;
-  past_.pass(moments_.front());
+  for (const auto& [node, state] : moments_.front().states) past_[node] = state;
   moments_.pop_front();
 }
 
 std::string Moments::pack(std::size_t count, std::string_view about) const {
   const std::size_t first = moments_.size() - std::min(count, moments_.size());
-  Past past = past_;
-  u32 nodes = 1;
+  States past = past_;
+  u32 nodes = past.empty() ? 1 : past.rbegin()->first;
   for (std::size_t at = 0; at < moments_.size(); ++at) {
-    if (at < first) past.pass(moments_[at]);
     nodes = std::max<u32>({nodes, moments_[at].event.node, moments_[at].event.peer});
-    for (const auto& [node, state] : moments_[at].states) nodes = std::max(nodes, node);
-  }
-  for (u32 node = 1; node <= kDemoNodesMax; ++node) {
-    if (past.states[node]) nodes = std::max(nodes, node);
+    for (const auto& [node, state] : moments_[at].states) {
+      nodes = std::max(nodes, node);
+      if (at < first) past[node] = state;
+    }
   }
   const u64 begins = moments_.empty() ? 0 : moments_[first].event.microseconds;
   MomentColumns columns{nodes, begins};
   for (std::size_t at = first; at < moments_.size(); ++at) {
     const Moment& moment = moments_[at];
     columns.add(moment);
-    for (u32 node = 1; at == first && node <= nodes; ++node) {
-      const std::optional<NodeState>& state = past.states[node];
-      if (state) columns.show(node, *state);
-    }
+    for (const auto& [node, state] : std::exchange(past, {})) columns.show(node, state);
     for (const auto& [node, state] : moment.states) columns.show(node, state);
   }
   return columns.pack(fmt::format(R"({},"begins":{})", about, begins));
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

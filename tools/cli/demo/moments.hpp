@@ -2,8 +2,8 @@
 // page.
 #pragma once
 
-#include <array>
 #include <deque>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -15,7 +15,7 @@
 #include "sim/page/page_data.hpp"
 #include "tools/cli/server/step_sampler.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 /// The page has room for the nodes with numbers up to this one.
 inline constexpr u32 kDemoNodesMax = 9;
@@ -59,15 +59,11 @@ class Moments {
   [[nodiscard]] std::string pack(std::size_t count, std::string_view about) const;
 
  private:
-  /// The cluster before some moment.
-  struct Past {
-    std::array<std::optional<NodeState>, kDemoNodesMax + 1> states;  // by node id
-    void pass(const Moment& moment);
-  };
+  using States = std::map<u32, NodeState>;  // by node id
 
   std::size_t most_;
-  Past past_;
+  States past_;  // before the oldest moment
   std::deque<Moment> moments_;
 };
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -3,7 +3,6 @@
 #include <signal.h>
 
 #include <algorithm>
-#include <array>
 #include <filesystem>
 
 #include <fmt/format.h>
@@ -11,7 +10,7 @@
 #include "tools/cli/demo/flip_byte.hpp"
 #include "tools/cli/demo/node_call.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 using real::LocalNode;
@@ -36,32 +35,30 @@ NodeActions::~NodeActions() {
   std::filesystem::remove(change_log_, ignored);
 }
 
-const NodeActions::Action* NodeActions::action_named(std::string_view word) {
-  static constexpr std::array kActions{
-      Action{"kill", Needs::running, &NodeActions::kill},
-      Action{"restart", Needs::down, &NodeActions::restart},
-      Action{"pause", Needs::running, &NodeActions::pause},
-      Action{"resume", Needs::running, &NodeActions::resume},
-      Action{"cut", Needs::running, &NodeActions::cut},
-      Action{"join", Needs::running, &NodeActions::join},
-      Action{"flip", Needs::down, &NodeActions::flip},
-      Action{"transfer", Needs::running, &NodeActions::transfer},
-      Action{"remove", Needs::nothing, &NodeActions::remove},
+const std::map<std::string_view, NodeActions::Action>& NodeActions::actions() {
+  static const std::map<std::string_view, Action> kActions{
+      {"kill", {Needs::running, &NodeActions::kill}},
+      {"restart", {Needs::down, &NodeActions::restart}},
+      {"pause", {Needs::running, &NodeActions::pause}},
+      {"resume", {Needs::running, &NodeActions::resume}},
+      {"cut", {Needs::running, &NodeActions::cut}},
+      {"join", {Needs::running, &NodeActions::join}},
+      {"flip", {Needs::down, &NodeActions::flip}},
+      {"transfer", {Needs::running, &NodeActions::transfer}},
+      {"remove", {Needs::nothing, &NodeActions::remove}},
   };
-  const auto* found = std::ranges::find(kActions, word, &Action::word);
-  return found == kActions.end() ? nullptr : found;
+  return kActions;
 }
 
-bool NodeActions::knows(std::string_view word) { return action_named(word) != nullptr; }
+bool NodeActions::knows(std::string_view word) { return actions().contains(word); }
 
 void NodeActions::act(std::string_view word, LocalNode& node) {
-  const Action* action = action_named(word);
-  if (action == nullptr) return;
+  const Action& action = actions().at(word);
   if (node.removed) return tell("refused", node, "was removed from the cluster");
-  if (action->needs == (node.running() ? Needs::down : Needs::running)) {
+  if (action.needs == (node.running() ? Needs::down : Needs::running)) {
     return tell("refused", node, node.running() ? "is running; kill it first" : "is not running");
   }
-  (this->*action->act)(node);
+  (this->*action.act)(node);
 }
 
 // ---- Telling ----------------------------------------------------------------------------------
@@ -155,9 +152,7 @@ void NodeActions::look_at_children() {
   if (!change_ || !change_->process) return;
   const auto how = change_->process->ended();
   if (!how) return;
-  Change change = std::move(*change_);
-  change_.reset();
-  end(std::move(change), *how);
+  end(*std::exchange(change_, std::nullopt), *how);
 }
 
 // ---- The members ------------------------------------------------------------------------------
@@ -195,29 +190,25 @@ void NodeActions::remove(LocalNode& node) {
   begin({.verb = "remove", .node = node.id});
 }
 
-/// The node that an earlier `add` has not made a voter, or else a new one. Null: it was refused.
-LocalNode* NodeActions::newcomer() {
+/// The node that an earlier `add` has not made a voter, or else a new one.
+real::Result<LocalNode*> NodeActions::newcomer() {
   const std::vector<NodeView> nodes = recording_.nodes();
   LocalNode& last = cluster_.nodes().back();
   if (last.joins && !last.removed && last.id != added_ && !nodes.back().has_voted) return &last;
   if (last.id.value >= kDemoNodesMax) {
-    refuse(
+    return real::fail(
         fmt::format("a demo has the node numbers 1 to {}, and none is used twice", kDemoNodesMax));
-    return nullptr;
   }
-  const auto node = cluster_.add();
-  if (!node) {
-    refuse(node.error().text);
-    return nullptr;
-  }
-  recording_.introduce(**node);
-  return *node;
+  auto node = cluster_.add();
+  if (node) recording_.introduce(**node);
+  return node;
 }
 
 void NodeActions::add_member() {
   if (!may_change()) return;
-  LocalNode* node = newcomer();
-  if (node == nullptr) return;
+  const auto chosen = newcomer();
+  if (!chosen) return refuse(chosen.error().text);
+  LocalNode* node = *chosen;
   if (!node->running()) {
     note(*node, Deed::started, "starts with an empty directory, and is added as a learner");
     const auto joined = cluster_.join(*node, member_to_ask().value_or(NodeView{}).port);
@@ -265,4 +256,4 @@ void NodeActions::end(Change change, real::ProcessEnd how) {
   }
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

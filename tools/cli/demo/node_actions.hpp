@@ -4,6 +4,7 @@
 // the demo takes other commands meanwhile.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -11,7 +12,7 @@
 #include "real/client/local_cluster.hpp"
 #include "tools/cli/demo/teller.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 class NodeActions {
  public:
@@ -34,7 +35,6 @@ class NodeActions {
   using Act = void (NodeActions::*)(real::LocalNode&);
   enum class Needs : u8 { nothing, running, down };
   struct Action {
-    std::string_view word;
     Needs needs;
     Act act;
   };
@@ -44,7 +44,7 @@ class NodeActions {
     unsigned tries = 1;
     std::optional<real::Process> process{};
   };
-  static const Action* action_named(std::string_view word);
+  static const std::map<std::string_view, Action>& actions();
 
   void kill(real::LocalNode& node);
   void restart(real::LocalNode& node);
@@ -58,7 +58,7 @@ class NodeActions {
 
   [[nodiscard]] std::optional<NodeView> member_to_ask() const;
   bool may_change();
-  real::LocalNode* newcomer();
+  real::Result<real::LocalNode*> newcomer();
   void begin(Change change);
   void end(Change change, real::ProcessEnd how);
   void note(real::LocalNode& node, Deed deed, const std::string& phrase);
@@ -76,4 +76,4 @@ class NodeActions {
   NodeId added_;  // the last newcomer that has become a voter
 };
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

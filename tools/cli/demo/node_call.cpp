@@ -6,7 +6,7 @@
 #include "sim/base/text/command_text.hpp"
 #include "sim/host/run/run_report.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 std::string redis_cli_for(const real::LocalNode& node) {
   return fmt::format("redis-cli -p {}{}", node.port,
@@ -44,4 +44,4 @@ NodeAnswer recorded_call(Recording& recording, u32 client, NodeId node,
   return answer;
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

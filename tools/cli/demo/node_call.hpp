@@ -7,7 +7,7 @@
 #include "real/client/resp_client.hpp"
 #include "tools/cli/demo/recording.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 using NodeAnswer = real::Result<wire::RespValue>;
 
@@ -22,4 +22,4 @@ NodeAnswer recorded_call(Recording& recording, u32 client, NodeId node,
                          real::RespClient& connection, std::span<const std::string_view> words,
                          Duration timeout);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -10,7 +10,7 @@
 
 #include "real/os/fd.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 class OrderQueue {
  public:
@@ -35,4 +35,4 @@ class OrderQueue {
   std::vector<std::string> commands_;
 };
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

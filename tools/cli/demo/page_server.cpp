@@ -4,7 +4,7 @@
 
 #include "real/os/clock.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 std::optional<HttpResponse> refused(const HttpRequest& request, std::string_view host,
                                     std::string_view token) {
@@ -37,4 +37,4 @@ real::Result<PageServer> PageServer::start(u16 first_port, real::HttpServer::Ans
   return PageServer{"http://" + host + "/?token=" + token, std::move(*held), std::move(*server)};
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -11,7 +11,7 @@
 #include "real/client/local_cluster.hpp"
 #include "real/http/http_server.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 using real::HttpRequest;
 using real::HttpResponse;
@@ -30,4 +30,4 @@ struct PageServer {
   std::unique_ptr<real::HttpServer> http;
 };
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -13,7 +13,7 @@
 #include "sim/host/base/output.hpp"
 #include "tools/cli/demo/node_call.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 using sim::story::Standing;
@@ -59,7 +59,7 @@ std::string about_run(bool is_live, std::string_view story, std::string_view rep
 real::Result<std::unique_ptr<Recording>> Recording::start(bool for_file) {
   int ends[2] = {-1, -1};
   if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0) {
-    return std::unexpected{real::system_failure("make a socket for the nodes' samples")};
+    return real::fail_errno("make a socket for the nodes' samples");
   }
   const int room = 1 << 20;
   ::setsockopt(ends[1], SOL_SOCKET, SO_SNDBUF, &room, sizeof room);
@@ -279,4 +279,4 @@ std::string Recording::pack_for_file(std::string_view story, std::string_view re
   return moments_.pack(kFileMoments, about_run(false, story, repeat, sentence));
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -14,7 +14,7 @@
 #include "sim/story/actor.hpp"
 #include "tools/cli/demo/moments.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 /// What the demo did to a node, or what has become of its process.
 enum class Deed : u8 { started, ended, paused, resumed, cut_off, joined, removed };
@@ -103,4 +103,4 @@ class Recording {
   std::jthread receiver_;  // the last member: it uses the others
 };
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

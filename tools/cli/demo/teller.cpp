@@ -2,23 +2,21 @@
 
 #include <signal.h>
 
-#include <fstream>
-#include <iterator>
-
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "sim/host/base/files.hpp"
 #include "tools/cli/demo/node_call.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 std::string role_of(real::LocalNode& node) {
   constexpr Duration kStatusPatience = milliseconds(300);
   if (!node.running()) return "ended";
-  const auto said = real::LocalCluster::status(node, kStatusPatience);
-  if (!said) return "no answer";
-  return said->leader ? "leader" : "follower";
+  const real::Report info = real::LocalCluster::status(node, kStatusPatience);
+  if (info.lines().empty()) return "no answer";
+  return info.text("role") == "master" ? "leader" : "follower";
 }
 
 }  // namespace
@@ -101,8 +99,7 @@ std::string phrase_end(real::ProcessEnd end) {
 }
 
 std::string last_line(const std::string& path) {
-  std::ifstream file{path, std::ios::binary};
-  std::string text{std::istreambuf_iterator<char>{file}, {}};
+  std::string text = read_file(path).value_or("");
   while (text.ends_with('\n')) text.pop_back();
   text.erase(0, text.rfind('\n') + 1);
   if (text.empty()) return "its log is empty";
@@ -110,4 +107,4 @@ std::string last_line(const std::string& path) {
   return text.starts_with(name) ? text.substr(name.size()) : text;
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

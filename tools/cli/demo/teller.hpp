@@ -11,7 +11,7 @@
 #include "sim/host/base/output.hpp"
 #include "tools/cli/demo/witness.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 class Teller {
  public:
@@ -40,4 +40,4 @@ std::string phrase_end(real::ProcessEnd end);
 /// The last line of a command's output, without the command's name before it.
 std::string last_line(const std::string& path);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

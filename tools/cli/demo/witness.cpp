@@ -5,10 +5,9 @@
 
 #include <fmt/format.h>
 
-#include "real/client/cluster_view.hpp"
 #include "real/os/clock.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 constexpr Duration kLoadPace = milliseconds(10);
@@ -140,7 +139,7 @@ bool Witness::connect(const std::optional<NodeView>& leader) {
 }
 
 NodeAnswer Witness::call(std::span<const std::string_view> words, bool is_shown) {
-  if (!connection_) return std::unexpected{real::Failure{"there is no connection"}};
+  if (!connection_) return real::fail("there is no connection");
   NodeAnswer answer =
       is_shown ? recorded_call(recording_, 0, asked_, *connection_, words, kWitnessPatience)
                : connection_->call(words, kWitnessPatience);
@@ -225,4 +224,4 @@ void Witness::report(const NodeView& leader) {
   if (recovered.silence) tell_(recovered);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

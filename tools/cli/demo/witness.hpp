@@ -14,7 +14,7 @@
 #include "tools/cli/demo/node_call.hpp"
 #include "tools/cli/demo/write_ledger.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 /// What the client saw of a change of the leader, or of a long silence.
 struct Recovered {
@@ -88,4 +88,4 @@ class Witness {
   std::jthread thread_;  // the last member: it uses the others
 };
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -4,7 +4,7 @@
 
 #include <fmt/format.h>
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 WriteLedger::Write WriteLedger::next() {
   const std::size_t slot = ++writes_ % generations_.size();
@@ -39,4 +39,4 @@ void WriteLedger::read_back(const std::string& key, const Found& found) {
   expected_.erase(expected);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -11,7 +11,7 @@
 
 #include "core/base/types.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 class WriteLedger {
  public:
@@ -51,4 +51,4 @@ class WriteLedger {
   u64 lost_ = 0;
 };
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

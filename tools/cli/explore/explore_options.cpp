@@ -6,7 +6,7 @@
 #include "sim/host/explore/strategies.hpp"
 #include "tools/cli/base/jobs_option.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 struct StrategyFlag {
@@ -31,6 +31,12 @@ class OptionGroup {
   /// An option whose value is kept with the search.
   CLI::Option* add(Strategies of, const char* name, auto& value, const char* help) {
     return note(command_->add_option(name, value, help), of, true);
+  }
+  /// The same for a number with a default and a range.
+  template <class N>
+  void add_number(Strategies of, const char* name, N& value, std::array<N, 2> range,
+                  const char* help) {
+    add(of, name, value, help)->capture_default_str()->check(CLI::Range(range[0], range[1]));
   }
   /// An option for this call only. It may be given with --resume.
   CLI::Option* add_for_call(Strategies of, const char* name, auto& value, const char* help) {
@@ -124,34 +130,19 @@ void add_runs_options(CLI::App& command, ExploreOptions& options) {
   group.add_for_call(kTryRuns, "--found", runs.found, "The directory for scenarios that fail")
       ->capture_default_str();
   PriorityArguments& priorities = options.priorities;
-  group
-      .add(kPriorities, "--depth", priorities.depth,
-           "With --priorities: one more than the number of times that a priority changes")
-      ->capture_default_str()
-      ->check(CLI::Range(1U, sim::kPriorityDepthMax));
-  group
-      .add(kPriorities, "--steps", priorities.steps,
-           "With --priorities: how many events are ordered by priority")
-      ->capture_default_str()
-      ->check(CLI::Range(u64{1}, kPriorityStepsMax));
+  group.add_number(kPriorities, "--depth", priorities.depth, {1, sim::kPriorityDepthMax},
+                   "With --priorities: one more than the number of times that a priority changes");
+  group.add_number(kPriorities, "--steps", priorities.steps, {1, kPriorityStepsMax},
+                   "With --priorities: how many events are ordered by priority");
   group.add(kPriorities, "--window", priorities.window,
             "With --priorities: how long an event may be delayed [drawn for each seed]");
-  group
-      .add(kForks, "--forks-per-seed", options.forks.forks,
-           "With --forks: how many forks each seed has")
-      ->capture_default_str()
-      ->check(CLI::Range(1U, kForksOfSeedMax));
+  group.add_number(kForks, "--forks-per-seed", options.forks.forks, {1, kForksOfSeedMax},
+                   "With --forks: how many forks each seed has");
   sim::search::CrashLimits& crashes = options.crash_points;
-  group
-      .add(kCrashPoints, "--choices", crashes.choices_max,
-           "With --crash-points: try all subsets of up to this many unsynced sectors")
-      ->capture_default_str()
-      ->check(CLI::Range(0U, kCrashChoicesMax));
-  group
-      .add(kCrashPoints, "--samples", crashes.samples,
-           "With --crash-points: try this many subsets where there are more sectors")
-      ->capture_default_str()
-      ->check(CLI::Range(2U, kCrashSamplesMax));
+  group.add_number(kCrashPoints, "--choices", crashes.choices_max, {0, kCrashChoicesMax},
+                   "With --crash-points: try all subsets of up to this many unsynced sectors");
+  group.add_number(kCrashPoints, "--samples", crashes.samples, {2, kCrashSamplesMax},
+                   "With --crash-points: try this many subsets where there are more sectors");
 }
 
 }  // namespace
@@ -187,4 +178,4 @@ std::string misplaced_option(const ExploreOptions& options) {
   return {};
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

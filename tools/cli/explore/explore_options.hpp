@@ -13,7 +13,7 @@ class App;
 class Option;
 }  // namespace CLI
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 using Strategies = unsigned;  // a bit for each
 inline constexpr Strategies kExhaustive = 1;
@@ -47,4 +47,4 @@ std::string flags_of(Strategies strategies);
 /// if there is none.
 std::string misplaced_option(const ExploreOptions& options);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

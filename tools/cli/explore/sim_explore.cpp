@@ -10,7 +10,7 @@
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/explore/explore_options.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 /// Each strategy has a file of its own. A search that was resumed stays in its file.
@@ -32,11 +32,10 @@ Exit run(const Target& target, ExploreOptions options) {
         "--help)");
   }
   if (const std::string why = misplaced_option(options); !why.empty()) return refuse(why);
-  if (!target.provides(Needs::our_raft) && options.strategy == kExhaustive) {
-    return refuse("--exhaustive: this search cannot see the states of " + target.protocol->name);
-  }
   if (options.search.save.empty()) options.search.save = default_save(options);
   if (options.strategy == kExhaustive) {
+    const std::string hidden = target.unsupported(sim::Inspection::exhaustive_search);
+    if (!hidden.empty()) return refuse(hidden);
     return explore_exhaustive(target, options.exhaustive, options.search);
   }
   return explore_runs(target, *strategy_of(options), options.runs, options.search);
@@ -52,4 +51,4 @@ void add_sim_explore(CLI::App& sim, Action& action) {
   set_action(*command, action, [options](const Target& target) { return run(target, *options); });
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

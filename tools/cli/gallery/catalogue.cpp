@@ -9,7 +9,7 @@
 
 #include "sim/host/run/bundled_scenarios.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 struct Lesson {
@@ -102,4 +102,4 @@ std::string left_out_sentence(const Target& target, const Catalogue& catalogue) 
       catalogue.left_out.size(), target.name(), fmt::join(catalogue.left_out, ", "));
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

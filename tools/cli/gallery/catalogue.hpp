@@ -8,7 +8,7 @@
 #include "sim/host/run/load_scenario.hpp"
 #include "tools/cli/gallery/thumbnail.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 struct Listed {
   Loaded loaded;
@@ -34,4 +34,4 @@ std::string heading_of(const Listed& listed);
 /// Says which scenarios are left out, and why. Empty if none is.
 std::string left_out_sentence(const Target& target, const Catalogue& catalogue);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

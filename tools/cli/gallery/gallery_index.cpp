@@ -1,6 +1,6 @@
 #include "tools/cli/gallery/gallery_index.hpp"
 
-#include <algorithm>
+#include <set>
 
 #include <fmt/format.h>
 
@@ -8,7 +8,7 @@
 #include "sim/host/base/output.hpp"
 #include "tools/cli/gallery/playground_file.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 constexpr std::string_view kIndexHead = R"(<!doctype html>
@@ -134,12 +134,9 @@ std::string gallery_index(const std::vector<GalleryPage>& pages, std::string_vie
         fmt::format("<a class=\"start\" href=\"{}\">Open the playground</a>\n", kPlaygroundFile);
   }
   index += "</header>\n<main>\n";
-  std::vector<std::string> headings;
+  std::set<std::string> headings;
   for (const GalleryPage& page : pages) {
-    const std::string heading = heading_of(*page.listed);
-    if (std::ranges::find(headings, heading) != headings.end()) continue;
-    headings.push_back(heading);
-    index += section_of(pages, *page.listed);
+    if (headings.insert(heading_of(*page.listed)).second) index += section_of(pages, *page.listed);
   }
   index += "</main>\n<footer>\n";
   if (!left_out.empty()) index += fmt::format("<p>{}</p>\n", escape_html(left_out));
@@ -152,4 +149,4 @@ std::string gallery_index(const std::vector<GalleryPage>& pages, std::string_vie
                      escape_html(program_name()));
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

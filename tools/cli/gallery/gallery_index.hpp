@@ -7,7 +7,7 @@
 
 #include "tools/cli/gallery/catalogue.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 struct GalleryPage {
   const Listed* listed = nullptr;
@@ -22,4 +22,4 @@ std::string file_url(std::string_view file);
 std::string gallery_index(const std::vector<GalleryPage>& pages, std::string_view left_out,
                           bool has_playground);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -9,9 +9,10 @@
 #include "sim/host/base/output.hpp"
 #include "sim/host/base/viewer_page.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 std::expected<std::string, std::string> read_playground(const Target& target) {
+  // Depends on the kind of node: the prebuilt WebAssembly module contains only our own store.
   if (!target.provides(Needs::store)) {
     return std::unexpected{fmt::format(
         "the playground runs the key-value store, and this program replicates {}", target.name())};
@@ -33,4 +34,4 @@ std::expected<std::string, std::string> read_playground(const Target& target) {
   return *std::move(page);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -7,11 +7,11 @@
 
 #include "sim/host/base/target.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 inline constexpr std::string_view kPlaygroundFile = "playground.html";
 
 /// Its HTML, or a sentence that says how to get it. Warns if it is of another build.
 std::expected<std::string, std::string> read_playground(const Target& target);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

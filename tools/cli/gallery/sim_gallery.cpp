@@ -20,7 +20,7 @@
 #include "tools/cli/gallery/playground_file.hpp"
 #include "tools/cli/gallery/store_lessons.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 constexpr std::string_view kIndexFile = "index.html";
@@ -100,11 +100,8 @@ Exit run(const Target& target, const GalleryArguments& arguments) {
   std::error_code created;  // if it fails, writing a page says why
   std::filesystem::create_directories(directory, created);
   const auto playground = read_playground(target);
-  if (playground) {
-    if (const auto problem = write_file(directory / kPlaygroundFile, *playground)) {
-      return refuse(*problem);
-    }
-  }
+  auto problem = playground ? write_file(directory / kPlaygroundFile, *playground) : std::nullopt;
+  if (problem) return refuse(*problem);
   std::vector<GalleryPage> pages = pages_of(*catalogue);
   for (std::size_t at = 0; at < pages.size(); ++at) {
     const Listed& listed = *pages[at].listed;
@@ -116,10 +113,8 @@ Exit run(const Target& target, const GalleryArguments& arguments) {
     if (written != Exit::pass) return written;
   }
   const std::string index = (directory / kIndexFile).string();
-  if (const auto problem =
-          write_file(index, gallery_index(pages, left_out, playground.has_value()))) {
-    return refuse(*problem);
-  }
+  problem = write_file(index, gallery_index(pages, left_out, playground.has_value()));
+  if (problem) return refuse(*problem);
   Output out;
   if (!left_out.empty()) out.write(sim::story::wrapped(left_out));
   out.line(fmt::format("{} {}; begin with {}", pages.size(), pages.size() == 1 ? "page" : "pages",
@@ -138,4 +133,4 @@ void add_sim_gallery(CLI::App& sim, Action& action) {
   set_action(*command, action, arguments, run);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -13,7 +13,7 @@
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/gallery/catalogue.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 /// As many whole sentences as fit into `columns`, or else as many words.
@@ -77,4 +77,4 @@ void add_sim_list(CLI::App& sim, Action& action) {
   });
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -1,5 +1,4 @@
 // `snowflk sim play`: writes the playground, with a scenario in it if one is named.
-#include <algorithm>
 #include <memory>
 
 #include <CLI/CLI.hpp>
@@ -14,7 +13,7 @@
 #include "tools/cli/base/overwriting.hpp"
 #include "tools/cli/gallery/playground_file.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 struct PlayArguments {
@@ -46,14 +45,12 @@ Exit run(const Target& target, const PlayArguments& arguments) {
   const auto text = text_to_play(target, arguments);
   if (!text) return text.error();
   const auto page = read_playground(target);
-  if (!page) return refuse(FileProblem{Exit::environment, page.error()});
+  if (!page) return report_error(Exit::environment, page.error());
   if (const auto problem =
           write_file(arguments.page, text->empty() ? *page : page_with(*text, *page))) {
     return refuse(*problem);
   }
-  Output out;
-  out.line(fmt::format("open {} in a browser", arguments.page));
-  return out.finish(Exit::pass);
+  return print_line(fmt::format("open {} in a browser", arguments.page));
 }
 
 }  // namespace
@@ -70,4 +67,4 @@ void add_sim_play(CLI::App& sim, Action& action) {
   set_action(*command, action, arguments, run);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

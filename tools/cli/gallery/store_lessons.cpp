@@ -8,7 +8,7 @@
 #include "sim/host/node/with_program.hpp"
 #include "tools/cli/node/project_files.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 struct StoreLesson {
@@ -28,7 +28,7 @@ bool StoreLessons::add_to(Catalogue& catalogue) {
     if (!path.starts_with("store/") || !path.ends_with(".py")) continue;
     if (const auto problem =
             write_file(programs_.file(std::filesystem::path{path}.filename().string()), text)) {
-      complain(problem->sentence);
+      complain(problem->message);
       return false;
     }
   }
@@ -63,4 +63,4 @@ Exit StoreLessons::with(const Listed& lesson, const std::function<Exit(const Loa
   });
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -6,7 +6,7 @@
 #include "sim/host/base/scratch_directory.hpp"
 #include "tools/cli/gallery/catalogue.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 class StoreLessons {
  public:
@@ -19,4 +19,4 @@ class StoreLessons {
   ScratchDirectory programs_;
 };
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -7,7 +7,7 @@
 #include "sim/host/base/html.hpp"
 #include "sim/story/actor.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 using sim::story::Standing;
@@ -184,4 +184,4 @@ void Thumbnail::say(const sim::World& world, std::string_view text) {
   svg_ += "</svg>";
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

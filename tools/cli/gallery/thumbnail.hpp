@@ -7,7 +7,7 @@
 
 #include "sim/scenario/run/run.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 /// What a thumbnail shows.
 struct Motif {
@@ -43,4 +43,4 @@ class Thumbnail final : public sim::scenario::Watcher {
   std::string svg_;
 };
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -13,10 +13,10 @@
 #include "tools/cli/base/jobs_option.hpp"
 #include "tools/cli/run/run_many.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
-struct HuntArguments : HuntOutput {
+struct HuntArguments {
   std::string budget = "30s";
   std::string runs;
   std::string seed = "1";
@@ -26,7 +26,8 @@ struct HuntArguments : HuntOutput {
   std::string distil;
   std::vector<std::string> without;
   sim::Scope scope;
-  u32 jobs = 1;
+  SearchOptions search{.failures = "."};
+  bool no_shrink = false;
   bool keep_going = false;
 };
 
@@ -44,70 +45,68 @@ void keep_unknown(Corpus& worlds, std::set<std::string>& known) {
 }
 
 OrExit<sim::hunt::HuntOptions> hunt_options(const Target& target, const HuntArguments& arguments,
-                                            const sim::hunt::Subject& subject) {
+                                            const sim::hunt::Subject& subject,
+                                            SearchOptions& search) {
   const auto seed = parse_seed(arguments.seed);
   if (!seed) return std::unexpected(refuse("--seed: " + seed.error()));
   const auto runs = arguments.runs.empty() ? UINT64_MAX : parse_seed(arguments.runs).value_or(0);
-  if (runs == 0) return std::unexpected(refuse("--runs: expected a whole number above 0"));
+  if (runs == 0) return usage_error("--runs: expected a whole number above 0");
   const auto shard = wanted_shard(arguments.shard, arguments.shards, true);
   if (!shard) return std::unexpected(shard.error());
-  sim::hunt::HuntOptions options{.seed = *seed * shard->count + shard->index,
+  search.shard = *shard;
+  sim::hunt::HuntOptions options{.seed = *seed,
                                  .runs_max = runs,
                                  .keeps_going = arguments.keep_going,
                                  .without = {arguments.without.begin(), arguments.without.end()}};
-  const auto has = [&](bool protocol) {
-    return suits(subject, protocol) && !options.without.contains(protocol ? "protocol" : "whole");
-  };
-  if (!has(true) && !has(false)) {
-    return std::unexpected(refuse("--without: no kind of nodes is left"));
-  }
-  if (const std::string why = target.scope_error(subject.scope, !has(false)); !why.empty()) {
-    return std::unexpected(refuse(why));
-  }
+  const auto kinds = node_kinds(subject, options.without);
+  if (kinds.empty()) return usage_error("--without: no kind of nodes is left");
+  const auto why =
+      sim::system_of(subject.user_code, kinds[0]->mode).unsupported_scope(subject.scope);
+  if (!why.empty()) return std::unexpected(refuse(why));
   std::optional<FileProblem> problem;
   if (!arguments.corpus.empty()) problem = read_corpora(arguments.corpus, options.corpus);
-  // The shipped worlds reach their states only with snowflk's own store and Raft.
-  if (!problem && suits(subject, true) && suits(subject, false) &&
-      !options.without.contains("corpus")) {
+  // Depends on the kind of node: the shipped worlds reach their states only with our own store.
+  if (!problem && target.provides(Needs::store) && !options.without.contains("corpus")) {
     problem = parse_corpus("the shipped corpus", shipped_corpus(), options.corpus);
   }
   if (problem) return std::unexpected(refuse(*problem));
-  std::erase_if(options.corpus, [&](const auto& recipe) { return !has(recipe.protocol); });
+  std::erase_if(options.corpus,
+                [&](const auto& recipe) { return std::ranges::count(kinds, recipe.nodes) == 0; });
   return options;
 }
 
 Exit run(const Target& target, const HuntArguments& arguments) {
-  const sim::hunt::Subject subject{target.service, target.protocol, arguments.scope};
+  const sim::hunt::Subject subject{target.service, target.user_code, arguments.scope};
   const auto budget = parse_budget(arguments.budget);
   if (!budget) return budget.error();
   if (!*budget || (*budget)->count() == 0) {
     return refuse("--budget: expected a duration above 0, such as 10m");
   }
-  auto options = hunt_options(target, arguments, subject);
+  SearchOptions search = arguments.search;
+  if (arguments.runs.empty()) search.budget = *budget;
+  auto options = hunt_options(target, arguments, subject, search);
   if (!options) return options.error();
   std::set<std::string> known;
   keep_unknown(options->corpus, known);
   if (!arguments.distil.empty()) {
-    return distil_into(arguments.distil, subject, options->corpus, arguments.jobs);
+    return distil_into(arguments.distil, subject, options->corpus, search.jobs);
   }
-  if (arguments.failures != "none" && !can_write_in(arguments.failures)) return Exit::environment;
+  SearchDriver driver{kHuntPolicy, search};
+  if (driver.saves_failures() && !can_write_in(search.failures)) return Exit::environment;
   if (!arguments.corpus.empty() && !can_write_in(arguments.corpus)) return Exit::environment;
-  SearchDriver driver{kHuntPolicy, {arguments.jobs, arguments.runs.empty() ? *budget : Budget{}}};
   const sim::hunt::Tally tally = run_hunt(driver, subject, *options);
   if (driver.failed_to_start()) return Exit::environment;
   Corpus found = tally.kept;
   keep_unknown(found, known);
-  const auto problem =
-      arguments.corpus.empty() ? std::nullopt : add_corpus(arguments.corpus, found);
-  if (problem) complain(problem->sentence);
-  if (tally.runs <= options->corpus.size() && tally.failures.empty() && !arguments.json) {
+  const bool is_saved = arguments.corpus.empty() || add_corpus(arguments.corpus, found);
+  if (tally.runs <= options->corpus.size() && tally.failures.empty() && !search.json) {
     complain(tally.runs == 0 ? "no run has ended in this time, so nothing was tested"
                              : fmt::format("the hunt tried no new world: the {} of the corpus come "
                                            "first; give it longer, or use --without corpus",
                                            options->corpus.size()));
   }
-  const Exit exit = report_hunt(target, subject, driver, tally, arguments);
-  return problem && exit == Exit::pass ? Exit::environment : exit;
+  const Exit exit = report_hunt(target, subject, driver, tally, !arguments.no_shrink);
+  return !is_saved && exit == Exit::pass ? Exit::environment : exit;
 }
 
 }  // namespace
@@ -126,12 +125,12 @@ void add_sim_hunt(CLI::App& sim, Action& action) {
                       "This hunt is one of several, as in a campaign: 0/4 [0/1]");
   command->add_option("--shards", arguments->shards,
                       "How many shards there are, if a scheduler says which one to run");
-  add_jobs_option(*command, arguments->jobs, "How many worlds run at the same time [1]");
+  add_jobs_option(*command, arguments->search.jobs, "How many worlds run at the same time [1]");
   command->add_option("--corpus", arguments->corpus,
                       "Also begin with the worlds in this directory, and add new ones to it");
   command->add_flag("--keep-going", arguments->keep_going,
                     "Go on after a failure, and group the failures by cause");
-  command->add_option("--failures", arguments->failures,
+  command->add_option("--failures", arguments->search.failures,
                       "The directory for the files of failures, or none [.]");
   command->add_flag("--no-shrink", arguments->no_shrink,
                     "Write only the whole scenario of a failure");
@@ -141,7 +140,7 @@ void add_sim_hunt(CLI::App& sim, Action& action) {
           "Leave out these parts of the search, such as corpus,fork; see docs/test/HUNT.md")
       ->delimiter(',')
       ->check(CLI::IsMember(parts_of_hunt()));
-  command->add_flag("--json", arguments->json, "Print one JSON object instead of text");
+  command->add_flag("--json", arguments->search.json, "Print one JSON object instead of text");
   command
       ->add_option("--distil", arguments->distil,
                    "Do not search, but write the best worlds of the corpus to this file")
@@ -154,4 +153,4 @@ void add_sim_hunt(CLI::App& sim, Action& action) {
   set_action(*command, action, arguments, run);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

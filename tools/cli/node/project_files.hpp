@@ -3,8 +3,8 @@
 
 #include "sim/host/base/embedded_file.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 std::span<const EmbeddedFile> project_files();
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -12,7 +12,7 @@
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/node/project_files.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 struct NewArguments {
@@ -80,4 +80,4 @@ void add_sim_new(CLI::App& sim, Action& action) {
   set_action(*command, action, arguments, write_project);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -14,11 +14,11 @@
 #include "sim/host/base/files.hpp"
 #include "sim/host/base/output.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
-std::unexpected<Exit> broken(const std::string& sentence) {
-  complain(sentence);
+std::unexpected<Exit> broken(const std::string& message) {
+  complain(message);
   return std::unexpected(Exit::environment);
 }
 
@@ -28,9 +28,10 @@ std::string complaints_beside(const std::string& file) { return file + ".err"; }
 constexpr const char* kStirred =
     "GLIBC_TUNABLES=glibc.malloc.perturb=165:glibc.malloc.tcache_count=0";
 
-/// Runs `words` and returns the exit code. Prints what went wrong if it could not run.
-OrExit<int> run_program(const std::vector<std::string>& words, const std::string& file,
-                        bool stirred, const std::function<bool()>& goes_on) {
+/// Runs `sim replay` with `words` and its output in `file`, and returns the exit code.
+OrExit<int> run_replay(const Side& side, std::vector<std::string> words, const std::string& file) {
+  words.insert(words.begin(), {side.binary, "sim", "replay", side.file});
+  words.insert(words.end(), side.options.begin(), side.options.end());
   constexpr int kCannotRun = 127;
   constexpr int kAskAgainMs = 100;
   std::error_code absent;
@@ -41,33 +42,15 @@ OrExit<int> run_program(const std::vector<std::string>& words, const std::string
     return broken(fmt::format("{}: {}", words.front(), std::generic_category().message(errno)));
   }
   auto child = real::Process::start(
-      words, file, {.errors = complaints_beside(file), .variable = stirred ? kStirred : ""});
+      words, file,
+      {.errors = complaints_beside(file), .variable = side.perturbs_memory ? kStirred : ""});
   if (!child) return broken(child.error().text);
   std::optional<real::ProcessEnd> end;
-  while (!end && goes_on()) end = child->wait(kAskAgainMs);
-  if (!end || !goes_on()) return std::unexpected(Exit::unfinished);
+  while (!end && side.keep_waiting()) end = child->wait(kAskAgainMs);
+  if (!end || !side.keep_waiting()) return std::unexpected(Exit::unfinished);
   if (end->signal != 0) return 128 + end->signal;
   if (end->exit_code == kCannotRun) return broken(words.front() + ": it cannot be started");
   return end->exit_code;
-}
-
-void add_node_and_seed(const Target& target, std::vector<std::string>& words,
-                       const std::string& seed) {
-  words.insert(words.end(), target.node_arguments.begin(), target.node_arguments.end());
-  if (seed.empty()) return;
-  words.emplace_back("--seed");
-  words.push_back(seed);
-}
-
-/// Prints what a child printed on its standard error.
-void repeat_complaints(const std::string& file) {
-  const auto text = read_file(complaints_beside(file));
-  if (text) fmt::print(stderr, "{}", *text);
-}
-
-/// Whether the exit code says that nothing was run.
-bool nothing_ran(int exit) {
-  return exit == static_cast<int>(Exit::usage) || exit == static_cast<int>(Exit::environment);
 }
 
 }  // namespace
@@ -78,49 +61,40 @@ OrExit<Read> read_side(const std::string& file) {
   Read read;
   read.text = *std::move(text);
   auto recording = sim::chain::read_recording(read.text);
-  if (!recording) return std::unexpected(refuse(fmt::format("{}: {}", file, recording.error())));
+  if (!recording) return usage_error("{}: {}", file, recording.error());
   // The recording borrows from the text, whose bytes stay in place when it is moved.
   read.recording = *std::move(recording);
   return read;
 }
 
-std::string Side::build() const { return binary_ == kThisBuild ? "this build" : binary_; }
-
-OrExit<std::string> Side::chain(const std::string& file, const std::string& seed,
-                                const std::string& window) const {
-  std::string chain = scratch_->file(name_ + ".chain");
-  std::vector<std::string> words{binary_, "sim", "replay", file, "--chain", chain};
-  if (!window.empty()) {
-    words.emplace_back("--window");
-    words.push_back(window);
+OrExit<Read> Side::chain(const std::string& window) const {
+  const std::string path = prefix + ".chain";
+  const std::string out = prefix + ".out";
+  std::vector<std::string> words{"--chain", path};
+  if (!window.empty()) words.insert(words.end(), {"--window", window});
+  const auto exit = run_replay(*this, words, out);
+  const bool ran_nothing =
+      exit == static_cast<int>(Exit::usage) || exit == static_cast<int>(Exit::environment);
+  if (ran_nothing || (!exit && exit.error() != Exit::unfinished)) {
+    fmt::print(stderr, "{}", read_file(complaints_beside(out)).value_or(""));
   }
-  add_node_and_seed(*target_, words, seed);
-  const std::string out = scratch_->file(name_ + ".out");
-  const auto exit = run_program(words, out, stirred_, goes_on_);
-  const bool stopped = !exit && exit.error() == Exit::unfinished;
-  if (!stopped && (!exit || nothing_ran(*exit))) repeat_complaints(out);
   if (!exit) return std::unexpected(exit.error());
-  if (nothing_ran(*exit)) {
-    return broken(fmt::format("{}: {} could not run it (exit code {})", file, build(), *exit));
+  const std::string build = binary == kThisBuild ? "this build" : binary;
+  if (ran_nothing) {
+    return broken(fmt::format("{}: {} could not run it (exit code {})", file, build, *exit));
   }
-  if (std::error_code error; !std::filesystem::exists(chain, error)) {
-    return std::unexpected(refuse(fmt::format(
-        "{}: it wrote no chain file, so it is not a build of snowflk that can be compared",
-        build())));
-  }
-  return chain;
+  if (std::error_code error; std::filesystem::exists(path, error)) return read_side(path);
+  return usage_error(
+      "{}: it wrote no chain file, so it is not a build of snowflk that can be compared", build);
 }
 
-OrExit<std::string> Side::state(const std::string& file, const std::string& seed, u64 event) const {
-  const std::string out = scratch_->file(name_ + ".state");
-  std::vector<std::string> words{binary_,  "sim", "replay", file, "--at", std::to_string(event),
-                                 "--state"};
-  add_node_and_seed(*target_, words, seed);
-  const auto exit = run_program(words, out, stirred_, goes_on_);
+OrExit<std::string> Side::state(u64 event) const {
+  const std::string out = prefix + ".state";
+  const auto exit = run_replay(*this, {"--at", std::to_string(event), "--state"}, out);
   if (!exit) return std::unexpected(exit.error());
   auto text = read_file(out);
-  if (!text) return broken(text.error().sentence);
+  if (!text) return broken(text.error().message);
   return *std::move(text);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -2,33 +2,48 @@
 
 #include <algorithm>
 #include <sstream>
+#include <vector>
 
 #include <fmt/format.h>
 
 #include "sim/page/event_text.hpp"
 #include "tools/cli/base/lowered.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
-EventFinder::EventFinder(std::string_view words, Output& out) : out_(out) {
-  std::istringstream all{lowered(words)};
-  for (std::string word; all >> word;) words_.push_back(word);
-}
+namespace {
 
-void EventFinder::event(const sim::World& world, const sim::StepRecord& record) {
-  number_ += 1;
-  std::string line = record.node.nobody() ? "" : fmt::format("n{} ", record.node.value);
-  line += sim::page::event_title(record);
-  if (const std::string text = sim::page::event_text(world, record); !text.empty()) {
-    line += ": " + text;
+struct EventFinder final : sim::scenario::Watcher {
+  Output out;
+  std::vector<std::string> words;
+  u64 number = 0;
+  u64 found = 0;
+
+  void event(const sim::World& world, const sim::StepRecord& record) override {
+    number += 1;
+    std::string line = record.node.nobody() ? "" : fmt::format("n{} ", record.node.value);
+    line += sim::page::event_title(record);
+    if (const std::string text = sim::page::event_text(world, record); !text.empty()) {
+      line += ": " + text;
+    }
+    const std::string lower = lowered(line);
+    if (!std::ranges::all_of(words, [&](const auto& word) { return lower.contains(word); })) return;
+    found += 1;
+    out.line(fmt::format("{:>8}  {}.{:06}  {}", number, record.at.value / 1'000'000'000,
+                         record.at.value % 1'000'000'000 / 1'000, line));
   }
-  const std::string lower = lowered(line);
-  const bool fits = std::ranges::all_of(
-      words_, [&](const std::string& word) { return lower.find(word) != lower.npos; });
-  if (!fits) return;
-  found_ += 1;
-  out_.line(fmt::format("{:>8}  {}.{:06}  {}", number_, record.at.value / 1'000'000'000,
-                        record.at.value % 1'000'000'000 / 1'000, line));
+};
+
+}  // namespace
+
+Exit find_events(std::string_view words, const std::function<void(sim::scenario::Watcher*)>& run) {
+  EventFinder finder;
+  std::istringstream all{lowered(words)};
+  for (std::string word; all >> word;) finder.words.push_back(word);
+  if (finder.words.empty()) return refuse("--find: expected words, found none");
+  run(&finder);
+  finder.out.line(fmt::format("found={}", finder.found));
+  return finder.out.finish(Exit::pass);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -2,29 +2,16 @@
 // page does.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "sim/host/base/output.hpp"
 #include "sim/scenario/run/run.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
-class EventFinder final : public sim::scenario::Watcher {
- public:
-  /// Borrows `out`.
-  EventFinder(std::string_view words, Output& out);
-  void event(const sim::World& world, const sim::StepRecord& record) override;
-  void say(const sim::World&, std::string_view) override {}
-  [[nodiscard]] bool has_words() const { return !words_.empty(); }
-  [[nodiscard]] u64 found() const { return found_; }
+/// `run` must show all events of the run to the watcher that it gets.
+Exit find_events(std::string_view words, const std::function<void(sim::scenario::Watcher*)>& run);
 
- private:
-  Output& out_;
-  std::vector<std::string> words_;
-  u64 number_ = 0;
-  u64 found_ = 0;
-};
-
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -17,7 +17,7 @@
 #include "sim/timeline/timeline.hpp"
 #include "sim/world/state.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 using sim::timeline::Timeline;
@@ -49,7 +49,7 @@ std::expected<u64, std::string> place_of(std::string_view word, u64 here,
                   word.substr(0, 40)));
 }
 
-std::string shown(const sim::timeline::Moment& moment, const ReplayAt& wanted) {
+std::string shown(const sim::timeline::Moment& moment, const ReplayArguments& wanted) {
   std::string text;
   if (wanted.state) {
     sim::state::append_list(text, moment.world);
@@ -67,42 +67,45 @@ std::string shown(const sim::timeline::Moment& moment, const ReplayAt& wanted) {
   return sim::trace_file::describe_event(moment.line) + "\n" + sim::timeline::print(scene);
 }
 
-class Walk {
- public:
-  Walk(const Timeline& timeline, const ReplayAt& wanted, Output& out)
-      : timeline_(&timeline), wanted_(&wanted), out_(&out) {}
+struct Walk {
+  const Timeline* timeline;
+  const ReplayArguments* wanted;
+  Output* out;
+  u64 here = 1;
+  bool diverged = false;
+  std::chrono::microseconds slowest{0};
 
   /// Goes to the event that `word` names, and prints the world after it. Returns false, after
   /// printing why, if there is none.
   bool go(std::string_view word) {
     const auto begin = std::chrono::steady_clock::now();
-    const auto event = place_of(word, here_, *timeline_);
+    const auto event = place_of(word, here, *timeline);
     if (!event) {
       complain(event.error());
       return false;
     }
-    const auto moment = timeline_->at(*event);
+    const auto moment = timeline->at(*event);
     if (!moment) {
       complain(moment.error());
-      diverged_ = true;
+      diverged = true;
       return false;
     }
-    here_ = *event;
+    here = *event;
     const bool by_time = sim::scenario::parse_duration(word) && !parse_number(word);
-    if (by_time && here_ == timeline_->events()) {
-      complain(fmt::format("{} is the last event: the run has none after it", here_));
+    if (by_time && here == timeline->events()) {
+      complain(fmt::format("{} is the last event: the run has none after it", here));
     }
-    out_->write(shown(*moment, *wanted_));
+    out->write(shown(*moment, *wanted));
     const auto took = std::chrono::steady_clock::now() - begin;
-    slowest_ = std::max(slowest_, std::chrono::duration_cast<std::chrono::microseconds>(took));
+    slowest = std::max(slowest, std::chrono::duration_cast<std::chrono::microseconds>(took));
     return true;
   }
   /// Goes where the lines of standard input say, until it ends or says q.
   void follow_input() {
     char line[256];
     for (;;) {
-      if (stdout_is_terminal()) out_->write("event, time, +n, -n or q> ");
-      out_->flush();
+      if (stdout_is_terminal()) out->write("event, time, +n, -n or q> ");
+      out->flush();
       if (std::fgets(line, sizeof line, stdin) == nullptr) return;
       std::string_view word{line};
       while (!word.empty() && (word.back() == '\n' || word.back() == ' ')) word.remove_suffix(1);
@@ -110,40 +113,31 @@ class Walk {
       if (!word.empty()) static_cast<void>(go(word));
     }
   }
-  [[nodiscard]] bool diverged() const { return diverged_; }
-  [[nodiscard]] std::chrono::microseconds slowest() const { return slowest_; }
-
- private:
-  const Timeline* timeline_;
-  const ReplayAt* wanted_;
-  Output* out_;
-  u64 here_ = 1;
-  bool diverged_ = false;
-  std::chrono::microseconds slowest_{0};
 };
 
 }  // namespace
 
-bool show_moments(const Timeline& timeline, const ReplayAt& wanted, Output& out, Exit& exit) {
-  Walk walk{timeline, wanted, out};
+bool show_moments(const Timeline& timeline, const ReplayArguments& wanted, Output& out,
+                  Exit& exit) {
+  Walk walk{&timeline, &wanted, &out};
   for (const std::string& word : wanted.at) {
     if (!walk.go(word)) exit = Exit::usage;
   }
   if (wanted.walk) walk.follow_input();
   if (stderr_is_terminal()) {
     complain(fmt::format("{} events, {} copies of the world; the slowest answer took {} us",
-                         timeline.events(), timeline.copies(), walk.slowest().count()));
+                         timeline.events(), timeline.copies(), walk.slowest.count()));
   }
-  return !walk.diverged();
+  return !walk.diverged;
 }
 
-Exit replay_at(const FailedRun& run, const ReplayAt& wanted) {
+Exit replay_at(const FailedRun& run, const ReplayArguments& wanted) {
   Timeline timeline{run.loaded.scenario};
   Finished finished;
   // In a thread, so that an assertion stops only the run, and the events before it can be shown.
   const auto lost =
       worker_threads(1)(1, [&](u32) { finished = run_shown(run.loaded, run.seed, &timeline); });
-  if (timeline.events() == 0) return refuse(run.origin + " has no events");
+  if (timeline.events() == 0) return refuse(run.origin() + " has no events");
   if (!lost.empty()) {
     complain(fmt::format("the run ends after event {}: assertion failed: {}", timeline.events(),
                          lost.front().assertion));
@@ -161,4 +155,4 @@ Exit replay_at(const FailedRun& run, const ReplayAt& wanted) {
   return out.finish(exit);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -10,20 +10,27 @@
 #include "sim/timeline/timeline.hpp"
 #include "sim/trace_file/trace_file.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
-struct ReplayAt {
+/// The command line of `sim replay`. An empty string is an option that was not given.
+struct ReplayArguments {
+  std::string file;
+  std::string seed;
+  std::string find;
+  std::string chain;
+  std::string window;
+  std::string page;
   std::vector<std::string> at;  // "4711", "1.203s"
   bool walk = false;            // lines of standard input say where to go next
   bool state = false;           // print every part of the state instead of a summary
   bool json = false;
 };
 
-Exit replay_at(const FailedRun& run, const ReplayAt& wanted);
+Exit replay_at(const FailedRun& run, const ReplayArguments& wanted);
 
 /// Shows the moments that `wanted` names. `exit` becomes Exit::usage if one of them does not exist.
 /// False: repeated events differed, which is printed.
-bool show_moments(const sim::timeline::Timeline& timeline, const ReplayAt& wanted, Output& out,
-                  Exit& exit);
+bool show_moments(const sim::timeline::Timeline& timeline, const ReplayArguments& wanted,
+                  Output& out, Exit& exit);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

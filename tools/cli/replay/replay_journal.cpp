@@ -4,16 +4,16 @@
 
 #include <fmt/format.h>
 
-#include "core/trace/json.hpp"
 #include "sim/host/base/build_id.hpp"
 #include "sim/host/base/files.hpp"
+#include "sim/host/base/summary.hpp"
 #include "sim/host/run/run_files.hpp"
 #include "sim/journal/journal.hpp"
 #include "sim/systems/full/node/journal_replay.hpp"
 #include "tools/cli/base/overwriting.hpp"
 #include "tools/cli/replay/event_finder.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 struct Opened {
@@ -23,7 +23,7 @@ struct Opened {
 
 std::expected<Opened, std::string> open_journal(const Target& target, const std::string& file) {
   auto text = read_file(file);
-  if (!text) return std::unexpected{text.error().sentence};
+  if (!text) return std::unexpected{text.error().message};
   const auto recording = sim::journal::Recording::read(std::move(*text), *target.service);
   if (!recording) return std::unexpected{file + ": " + recording.error()};
   const sim::journal::Head& head = (*recording)->head();
@@ -66,34 +66,22 @@ Finished repeat(sim::World& world, const std::string& file, sim::scenario::Watch
 }
 
 /// `is_whole`: all of the file was read.
-Exit verdict(const JournalReplay& wanted, const Finished& run, bool is_whole, Output& out) {
+Exit verdict(const ReplayArguments& wanted, const Finished& run, bool is_whole) {
   const bool differs = run.result.violation.has_value();
   const std::string sentence =
       differs ? run.result.violation->sentence
               : fmt::format("{}: all inputs gave the recorded effects again", wanted.file);
   const std::string_view word = differs ? "diverged" : is_whole ? "pass" : "unfinished";
-  const std::string digest = sim::trace_file::print(run.result.digest);
-  if (wanted.at.json) {
-    std::string line;
-    trace::JsonWriter{line}
-        .begin_object()
-        .member("verdict", word)
-        .member("sentence", sentence)
-        .member("events", run.result.events)
-        .member("virtual_ns", run.result.end.value)
-        .member("digest", digest)
-        .end_object();
-    out.line(line);
-  } else {
-    out.line(sentence);
-    out.line(fmt::format("verdict={} events={} seconds={:.1f} digest={}", word, run.result.events,
-                         static_cast<double>(run.result.end.value) / 1e9, digest));
-  }
-  if (differs) return out.finish(Exit::diverged);
-  return out.finish(is_whole ? Exit::pass : Exit::unfinished);
+  Summary line;
+  line.add("verdict", word).json().member("sentence", sentence);
+  line.add("events", run.result.events).json().member("virtual_ns", run.result.end.value);
+  line.text("seconds", fmt::format("{:.1f}", static_cast<double>(run.result.end.value) / 1e9));
+  line.add("digest", sim::trace_file::print(run.result.digest));
+  const Exit exit = differs ? Exit::diverged : is_whole ? Exit::pass : Exit::unfinished;
+  return print_result((wanted.json ? "" : sentence + '\n') + line.line(wanted.json) + '\n', exit);
 }
 
-Exit write_page(const Target& target, const JournalReplay& wanted, Opened& opened) {
+Exit write_page(const Target& target, const ReplayArguments& wanted, Opened& opened) {
   if (const auto lost = overwriting({{"--page", wanted.page}}, wanted.file)) return refuse(*lost);
   if (opened.world.replay().numbers.size() > UINT8_MAX) {
     return refuse("--page: a page shows at most 255 nodes, and this journal names more");
@@ -109,8 +97,7 @@ Exit write_page(const Target& target, const JournalReplay& wanted, Opened& opene
   const Finished run = repeat(opened.world, wanted.file, page.get());
   page->finish(run);
   if (!page->close()) return Exit::environment;
-  Output out;
-  return verdict(wanted, run, opened.is_whole, out);
+  return verdict(wanted, run, opened.is_whole);
 }
 
 }  // namespace
@@ -122,28 +109,22 @@ bool is_journal(const std::string& file) {
   return in && mark == sim::journal::kMark;
 }
 
-Exit replay_journal(const Target& target, const JournalReplay& wanted) {
+Exit replay_journal(const Target& target, const ReplayArguments& wanted) {
   auto opened = open_journal(target, wanted.file);
   if (!opened) return refuse(opened.error());
   if (!wanted.page.empty()) return write_page(target, wanted, *opened);
+  const auto replay = [&](sim::scenario::Watcher* watcher) {
+    return repeat(opened->world, wanted.file, watcher);
+  };
+  if (!wanted.find.empty()) return find_events(wanted.find, replay);
+  if (wanted.at.empty() && !wanted.walk) return verdict(wanted, replay(nullptr), opened->is_whole);
   Output out;
-  if (!wanted.find.empty()) {
-    EventFinder finder{wanted.find, out};
-    if (!finder.has_words()) return refuse("--find: expected words, found none");
-    static_cast<void>(repeat(opened->world, wanted.file, &finder));
-    out.line(fmt::format("found={}", finder.found()));
-    return out.finish(Exit::pass);
-  }
-  if (wanted.at.at.empty() && !wanted.at.walk) {
-    const Finished run = repeat(opened->world, wanted.file, nullptr);
-    return verdict(wanted, run, opened->is_whole, out);
-  }
   sim::timeline::Timeline timeline;
-  const Finished run = repeat(opened->world, wanted.file, &timeline);
+  const Finished run = replay(&timeline);
   if (timeline.events() == 0) return refuse(wanted.file + " has no inputs");
   Exit exit = run.result.violation ? Exit::diverged : Exit::pass;
   if (run.result.violation) complain(run.result.violation->sentence);
-  return out.finish(show_moments(timeline, wanted.at, out, exit) ? exit : Exit::nondeterminism);
+  return out.finish(show_moments(timeline, wanted, out, exit) ? exit : Exit::nondeterminism);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -5,19 +5,12 @@
 
 #include "tools/cli/replay/replay_at.hpp"
 
-namespace snowflk::tools {
-
-struct JournalReplay {
-  std::string file;
-  ReplayAt at;       // empty: no moment
-  std::string find;  // words; empty: none
-  std::string page;  // a file; empty: none
-};
+namespace snowflk::host::cli {
 
 /// Whether the file begins as a journal does.
 bool is_journal(const std::string& file);
 
 /// Gives the node its inputs again, and compares what comes of them.
-Exit replay_journal(const Target& target, const JournalReplay& wanted);
+Exit replay_journal(const Target& target, const ReplayArguments& wanted);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -1,22 +1,22 @@
 // `snowflk sim bisect`: finds the first event and field in which two runs differ.
 #include <algorithm>
-#include <chrono>
 #include <memory>
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
 #include "core/base/quantity.hpp"
-#include "core/trace/json.hpp"
 #include "sim/host/base/output.hpp"
+#include "sim/host/base/scratch_directory.hpp"
 #include "sim/host/base/status_line.hpp"
 #include "sim/host/base/stop_signals.hpp"
+#include "sim/host/base/summary.hpp"
 #include "sim/host/run/failed_run.hpp"
 #include "sim/world/state.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/replay/bisect_side.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 using sim::chain::Compared;
@@ -48,11 +48,15 @@ struct Finding {
 class Bisection {
  public:
   Bisection(const Target& target, const BisectArguments& arguments, const ScratchDirectory& scratch)
-      : target_(&target),
-        arguments_(&arguments),
-        a_(target, "a", Side::kThisBuild, false, scratch, [this] { return goes_on(); }),
-        b_(target, "b", arguments.with.empty() ? Side::kThisBuild : arguments.with, true, scratch,
-           [this] { return goes_on(); }) {}
+      : target_(&target), arguments_(&arguments) {
+    std::vector<std::string> options = target.node_arguments;
+    if (!arguments.seed.empty()) options.insert(options.end(), {"--seed", arguments.seed});
+    const auto poll = [this] { return goes_on(); };
+    const std::string binary_b = arguments.with.empty() ? Side::kThisBuild : arguments.with;
+    const std::string file_b = arguments.b.empty() ? arguments.a : arguments.b;
+    a_ = {Side::kThisBuild, arguments.a, options, scratch.file("a"), false, poll};
+    b_ = {binary_b, file_b, options, scratch.file("b"), true, poll};
+  }
 
   OrExit<Finding> find() {
     auto finding = search();
@@ -69,16 +73,8 @@ class Bisection {
 
  private:
   bool goes_on() {
-    status_.show([&] {
-      const auto time = std::chrono::duration_cast<std::chrono::seconds>(status_.elapsed());
-      return fmt::format("{} {} of {}, {}", pass_, number_, most_, time_text(time));
-    });
+    status_.show([&] { return stage_ + ", " + time_text(status_.elapsed()); });
     return !StopSignals::asked();
-  }
-  void begin(std::string_view pass, int number, int most) {
-    pass_ = pass;
-    number_ = number + 1;
-    most_ = most;
   }
 
   OrExit<Finding> search() { return arguments_->b.empty() ? in_two_runs() : in_two_files(); }
@@ -91,13 +87,12 @@ class Bisection {
 
   /// Runs what one file names twice, in two processes.
   OrExit<Finding> in_two_runs() {
-    file_a_ = file_b_ = arguments_->a;
     // Checks the file first, so that a mistake is reported once and not by both processes.
-    const auto named = load_failed_run(*target_, file_a_, arguments_->seed);
+    const auto named = load_failed_run(*target_, a_.file, arguments_->seed);
     if (!named) return std::unexpected(named.error());
     Finding finding;
     for (int pair = 0; pair < kPairsMax && !finding.parting; ++pair) {
-      begin("pair", pair, kPairsMax);
+      stage_ = fmt::format("pair {} of {}", pair + 1, kPairsMax);
       const auto both = run_both("");
       if (!both) return std::unexpected(both.error());
       const auto& [a, b] = *both;
@@ -134,11 +129,9 @@ class Bisection {
   }
 
   OrExit<Finding> in_two_files() {
-    file_a_ = arguments_->a;
-    file_b_ = arguments_->b;
-    const auto a = read_side(file_a_);
+    const auto a = read_side(a_.file);
     if (!a) return std::unexpected(a.error());
-    const auto b = read_side(file_b_);
+    const auto b = read_side(b_.file);
     if (!b) return std::unexpected(b.error());
     if (const auto why = not_comparable(a->recording, b->recording)) {
       return std::unexpected(refuse(*why));
@@ -168,8 +161,7 @@ class Bisection {
   /// around the first difference again, with a digest of the state after each, and at last the
   /// parts of the state. Runs that differ in another way each time may begin to differ earlier.
   /// Then it looks there. After a signal it returns what it has.
-  OrExit<Finding> look_closer(const Finding& begun) {
-    Finding finding = begun;
+  OrExit<Finding> look_closer(Finding finding) {
     const auto result = looked_closer(finding);
     if (result || result.error() != Exit::unfinished) return result;
     finding.note = "stopped: by a signal";
@@ -179,13 +171,14 @@ class Bisection {
   OrExit<Finding> looked_closer(Finding& finding) {
     if (!finding.parting) return finding;
     for (int look = 0; look < kLooksMax; ++look) {
-      begin("look", look, kLooksMax);
+      stage_ = fmt::format("look {} of {}", look + 1, kLooksMax);
       Window& window = finding.parting->window;
       const auto wide = difference_in(window);
       if (!wide) return std::unexpected(wide.error());
       if (!*wide) continue;
       const Window block = block_before((*wide)->event, window);
-      const auto close = difference_in(block);
+      Window moved = block;
+      const auto close = difference_in(moved);
       if (!close) return std::unexpected(close.error());
       if (!*close) continue;
       if ((*close)->event == block.first && block.first > window.first) {
@@ -219,27 +212,19 @@ class Bisection {
     }
     return difference_of(a.recording, b.recording, compared_);
   }
-  OrExit<std::optional<Difference>> difference_in(const Window& window) const {
-    Window same = window;
-    return difference_in(same);
-  }
 
   OrExit<std::pair<Read, Read>> run_both(const std::string& window) const {
-    const auto chain_a = a_.chain(file_a_, arguments_->seed, window);
-    if (!chain_a) return std::unexpected(chain_a.error());
-    const auto chain_b = b_.chain(file_b_, arguments_->seed, window);
-    if (!chain_b) return std::unexpected(chain_b.error());
-    auto a = read_side(*chain_a);
+    auto a = a_.chain(window);
     if (!a) return std::unexpected(a.error());
-    auto b = read_side(*chain_b);
+    auto b = b_.chain(window);
     if (!b) return std::unexpected(b.error());
     return std::pair{*std::move(a), *std::move(b)};
   }
 
   /// Sets the part of the state that differs. Returns false if none differs this time.
   bool name_part(Difference& difference) const {
-    const auto a = a_.state(file_a_, arguments_->seed, difference.event);
-    const auto b = b_.state(file_b_, arguments_->seed, difference.event);
+    const auto a = a_.state(difference.event);
+    const auto b = b_.state(difference.event);
     if (!a || !b) return false;
     const auto part = sim::state::first_difference(*a, *b);
     if (!part) return false;
@@ -257,59 +242,33 @@ class Bisection {
   const BisectArguments* arguments_;
   Side a_;
   Side b_;
-  std::string file_a_;
-  std::string file_b_;
   Compared compared_ = Compared::effects_and_state;
   StatusLine status_;
-  std::string_view pass_;  // what it does now, and how far it is
-  int number_ = 0;
-  int most_ = 0;
+  std::string stage_;  // for the status line
 };
 
-std::string as_json(const Finding& finding) {
-  std::string out;
-  trace::JsonWriter json{out};
-  json.begin_object().member("equal", !finding.parting).member("events", finding.events);
+std::string describe_finding(const Target& target, const Finding& finding, bool as_json) {
+  std::string text = finding.note.empty() ? "" : finding.note + '\n';
+  Summary line;
+  line.text("verdict", finding.parting ? "different" : "equal");
+  line.json().member("equal", !finding.parting).member("events", finding.events);
   if (finding.parting) {
-    json.member("window_first", finding.parting->window.first)
-        .member("window_last", finding.parting->window.last);
-  }
-  if (finding.difference) {
-    json.member("event", finding.difference->event)
-        .member("what", finding.difference->what)
-        .member("field", finding.difference->field)
-        .member("a", finding.difference->a)
-        .member("b", finding.difference->b);
-  }
-  if (!finding.note.empty()) json.member("note", finding.note);
-  json.end_object();
-  return out;
-}
-
-void tell(const Target& target, const Finding& finding, Output& out) {
-  if (!finding.parting) {
-    if (!finding.note.empty()) out.line(finding.note);
-    if (!target.provides(Needs::our_raft)) {
-      out.line(
-          "each run had a new process, so rand() or a global variable may show only with sim swarm "
-          "--twice 100%");
-    }
-    out.line(fmt::format("verdict=equal events={}", finding.events));
-    return;
-  }
-  const auto [first, last] = finding.parting->window;
-  out.line(fmt::format("equal before event {}, not after event {}", first, last));
-  if (!finding.note.empty()) out.line(finding.note);
-  if (finding.difference) {
-    const Difference& difference = *finding.difference;
-    out.line(difference.what);
-    out.line(fmt::format("  {}", difference.field));
-    out.line(fmt::format("    A: {}", difference.a));
-    out.line(fmt::format("    B: {}", difference.b));
-    out.line(fmt::format("verdict=different event={}", difference.event));
+    const auto [first, last] = finding.parting->window;
+    text = fmt::format("equal before event {}, not after event {}\n{}", first, last, text);
+    line.json().member("window_first", first).member("window_last", last);
+    if (!finding.difference) line.text("between", fmt::format("{}..{}", first, last));
   } else {
-    out.line(fmt::format("verdict=different between={}..{}", first, last));
+    const std::string_view caveat = target.system().bisect_caveat();
+    if (!caveat.empty()) text += fmt::format("{}\n", caveat);
+    line.text("events", finding.events);
   }
+  if (const auto& at = finding.difference) {
+    text += fmt::format("{}\n  {}\n    A: {}\n    B: {}\n", at->what, at->field, at->a, at->b);
+    line.add("event", at->event).json().member("what", at->what).member("field", at->field);
+    line.json().member("a", at->a).member("b", at->b);
+  }
+  if (!finding.note.empty()) line.json().member("note", finding.note);
+  return (as_json ? "" : text) + line.line(as_json) + '\n';
 }
 
 Exit run(const Target& target, const BisectArguments& arguments) {
@@ -321,13 +280,8 @@ Exit run(const Target& target, const BisectArguments& arguments) {
     if (finding.error() == Exit::unfinished) complain("stopped: by a signal, without a difference");
     return finding.error();
   }
-  Output out;
-  if (arguments.json) {
-    out.line(as_json(*finding));
-  } else {
-    tell(target, *finding, out);
-  }
-  return out.finish(finding->parting ? Exit::nondeterminism : Exit::pass);
+  return print_result(describe_finding(target, *finding, arguments.json),
+                      finding->parting ? Exit::nondeterminism : Exit::pass);
 }
 
 }  // namespace
@@ -349,4 +303,4 @@ void add_sim_bisect(CLI::App& sim, Action& action) {
   set_action(*command, action, arguments, run);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

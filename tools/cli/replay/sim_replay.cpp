@@ -1,17 +1,16 @@
 // `snowflk sim replay`: repeats a recorded run and compares it line by line. It can also show the
 // world at any event of a run, or write a chain file of it.
 #include <memory>
-#include <vector>
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
 #include "sim/base/random.hpp"
-#include "sim/chain/compare.hpp"
+#include "sim/chain/read/compare.hpp"
 #include "sim/host/base/files.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/host/base/parse.hpp"
-#include "sim/host/base/program_id.hpp"
+#include "sim/host/base/target.hpp"
 #include "sim/host/run/bundled_scenarios.hpp"
 #include "sim/host/run/run_files.hpp"
 #include "sim/host/run/run_seed.hpp"
@@ -21,7 +20,7 @@
 #include "tools/cli/replay/replay_at.hpp"
 #include "tools/cli/replay/replay_journal.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 using sim::trace_file::Ending;
@@ -40,7 +39,6 @@ class Comparer final : public sim::scenario::Watcher {
     const std::string_view recorded = take_line(rest_);
     if (recorded != line_) difference_ = describe(recorded);
   }
-  void say(const sim::World&, std::string_view) override {}
 
   /// What follows the last event that was compared: the ending, if all events were equal.
   [[nodiscard]] std::string_view rest() const { return rest_; }
@@ -97,55 +95,36 @@ bool ended_alike(const Target& target, const RunIdentity& identity, Ending recor
   return recorded == ending;
 }
 
-Exit diverged(const Target& target, const RunIdentity& identity, const std::string& why,
-              Output& out) {
-  if (const std::string note = note_on_identity(target, identity); !note.empty()) out.line(note);
-  out.line(why);
-  out.line(fmt::format("verdict=diverged seed={}", identity.seed));
-  return out.finish(Exit::diverged);
+/// Prints that a replay differs from its recording.
+Exit diverged(const Target& target, const RunIdentity& identity, const std::string& why) {
+  const std::string note = note_on_identity(target, identity);
+  return print_result(fmt::format("{}{}{}\nverdict=diverged seed={}\n", note,
+                                  note.empty() ? "" : "\n", why, identity.seed),
+                      Exit::diverged);
 }
 
-/// Prints the result of a run that went as recorded.
-Exit print_result(const Loaded& loaded, const Finished& run, bool json, Output& out) {
-  if (json) {
-    out.line(json_object(loaded, run));
-  } else {
-    out.write(failure_lines(loaded, run));
-    out.line(verdict_line(run));
-  }
-  return out.finish(exit_of(run));
+/// Prints the result of a replay. `difference` is empty if it went as recorded.
+Exit report_replay(const Loaded& loaded, const RunIdentity& identity, const Finished& run,
+                   const std::string& difference, bool json) {
+  if (!difference.empty()) return diverged(loaded.target, identity, difference);
+  if (const auto note = note_on_identity(loaded.target, identity); !note.empty()) complain(note);
+  return print_result(result_lines(loaded, run, json), exit_of(run));
 }
 
-/// Repeats the run of a trace and compares every event with its line.
-Exit replay_trace(const Loaded& loaded, const RunIdentity& identity, std::string_view events,
-                  bool json) {
-  Output out;
-  Comparer comparer{events};
-  const Finished run = run_shown(loaded, identity.seed, &comparer);
-  if (!comparer.difference().empty()) {
-    return diverged(loaded.target, identity, comparer.difference(), out);
-  }
+/// How the run that `comparer` has watched differs from the trace; empty if it does not.
+std::string trace_difference(const Target& target, const RunIdentity& identity,
+                             const Comparer& comparer, const Finished& run) {
+  if (!comparer.difference().empty()) return comparer.difference();
   std::string_view rest = comparer.rest();
   const std::string_view last = take_line(rest);
   const auto ending = sim::trace_file::parse_ending(last);
   if (!ending && !last.empty()) {
-    return diverged(loaded.target, identity,
-                    fmt::format("the run ended, but the next recorded event is {}",
-                                sim::trace_file::describe_event(last)),
-                    out);
-  }
-  if (ending && !ended_alike(loaded.target, identity, *ending, run)) {
-    return diverged(
-        loaded.target, identity,
-        fmt::format("all events are equal, but the recorded ending is verdict={} digest={}",
-                    ending->verdict, ending->digest),
-        out);
+    return "the run ended, but the next recorded event is " + sim::trace_file::describe_event(last);
   }
   if (!ending) complain("the trace has no ending; all its events are equal");
-  if (const std::string note = note_on_identity(loaded.target, identity); !note.empty()) {
-    complain(note);
-  }
-  return print_result(loaded, run, json, out);
+  if (!ending || ended_alike(target, identity, *ending, run)) return {};
+  return fmt::format("all events are equal, but the recorded ending is verdict={} digest={}",
+                     ending->verdict, ending->digest);
 }
 
 /// Repeats the run of a chain file and compares the digests, because it has no events.
@@ -155,29 +134,20 @@ Exit replay_chain(const Target& target, const std::string& file, std::string_vie
   const RunIdentity& identity = recorded->identity;
   const auto loaded = load_recorded(target, file, identity);
   if (!loaded) return loaded.error();
+
   std::string again = std::string{recorded->header} + "\n";
   sim::chain::Writer writer{again};
   const Finished run = run_shown(*loaded, identity.seed, &writer);
-  Output out;
-  const auto parting =
-      parting_of(*recorded, *sim::chain::read_recording(again),
-                 identity.build == program_id(target) ? sim::chain::Compared::effects_and_state
-                                                      : sim::chain::Compared::effects);
-  if (parting) {
-    return diverged(target, identity,
-                    fmt::format("equal before event {}, not after event {}: {} sim bisect names "
-                                "the event",
-                                parting->window.first, parting->window.last, program_name()),
-                    out);
+  using enum sim::chain::Compared;
+  const auto compared = identity.build == program_id(target) ? effects_and_state : effects;
+  std::string why;
+  if (const auto parting = parting_of(*recorded, *sim::chain::read_recording(again), compared)) {
+    why = fmt::format("equal before event {}, not after event {}: {} sim bisect names the event",
+                      parting->window.first, parting->window.last, program_name());
+  } else if (recorded->ending && !ended_alike(target, identity, *recorded->ending, run)) {
+    why = "all digests are equal, but the recorded ending is verdict=" + recorded->ending->verdict;
   }
-  if (recorded->ending && !ended_alike(target, identity, *recorded->ending, run)) {
-    return diverged(target, identity,
-                    fmt::format("all digests are equal, but the recorded ending is verdict={}",
-                                recorded->ending->verdict),
-                    out);
-  }
-  if (const std::string note = note_on_identity(target, identity); !note.empty()) complain(note);
-  return print_result(*loaded, run, json, out);
+  return report_replay(*loaded, identity, run, why, json);
 }
 
 Exit replay(const Target& target, const std::string& file, bool json) {
@@ -199,38 +169,12 @@ Exit replay(const Target& target, const std::string& file, bool json) {
   if (!loaded) return loaded.error();
   if (const auto why = wrong_header(*loaded, *identity, header)) {
     if (identity->build == program_id(target)) return refuse(fmt::format("{}: {}", file, *why));
-    Output out;
-    return diverged(target, *identity, *why, out);
+    return diverged(target, *identity, *why);
   }
-  return replay_trace(*loaded, *identity, rest, json);
-}
-
-Exit find(const Target& target, const std::string& file, const std::string& seed,
-          const std::string& query) {
-  const auto run = load_failed_run(target, file, seed);
-  if (!run) return run.error();
-  Output out;
-  EventFinder finder{query, out};
-  if (!finder.has_words()) return refuse("--find: expected words, found none");
-  static_cast<void>(run_shown(run->loaded, run->seed, &finder));
-  out.line(fmt::format("found={}", finder.found()));
-  return out.finish(Exit::pass);
-}
-
-Exit show(const Target& target, const std::string& file, const std::string& seed,
-          const ReplayAt& at) {
-  const auto run = load_failed_run(target, file, seed);
-  return run ? replay_at(*run, at) : run.error();
-}
-
-/// Reads "4097..6144", or one event as a window of one. The error is a sentence.
-std::expected<sim::chain::Window, std::string> parse_window(std::string_view text) {
-  const auto range = parse_seeds(text);
-  if (!range || range->first == 0) {
-    return std::unexpected(
-        fmt::format("expected events, as 4097..6144, found \"{}\"", text.substr(0, 40)));
-  }
-  return sim::chain::Window{.first = range->first, .last = range->last};
+  Comparer comparer{rest};
+  const Finished run = run_shown(*loaded, identity->seed, &comparer);
+  const std::string difference = trace_difference(target, *identity, comparer, run);
+  return report_replay(*loaded, *identity, run, difference, json);
 }
 
 /// Warns if `file` is a recording whose run ended otherwise than `run`.
@@ -248,37 +192,45 @@ void warn_of_another_run(const Target& target, const std::string& file, const Fi
                   file, identity->build, ending->verdict));
 }
 
-/// The files that a repeated run can write.
-struct Written {
-  std::string chain;
-  std::string window;
-  std::string page;
-};
-
-/// Writes them, and prints how the run ended.
-Exit write_files(const Target& target, const std::string& file, const std::string& seed,
-                 const Written& written) {
+/// Writes the files of --chain and --page, and prints how the run ended.
+Exit write_files(const Target& target, const ReplayArguments& wanted) {
   std::optional<sim::chain::Window> events;
-  if (!written.window.empty()) {
-    const auto parsed = parse_window(written.window);
-    if (!parsed) return refuse("--window: " + parsed.error());
-    events = *parsed;
+  if (!wanted.window.empty()) {
+    const auto range = parse_seeds(wanted.window);
+    if (!range || range->first == 0) {
+      return refuse(fmt::format("--window: expected events, as 4097..6144, found \"{}\"",
+                                wanted.window.substr(0, 40)));
+    }
+    events = {.first = range->first, .last = range->last};
   }
-  std::vector<OutputFile> outputs;
-  if (!written.chain.empty()) outputs.push_back({"--chain", written.chain});
-  if (!written.page.empty()) outputs.push_back({"--page", written.page});
-  if (const auto lost = overwriting(outputs, file)) return refuse(*lost);
-  const auto named = load_failed_run(target, file, seed);
+  const auto lost = overwriting({{"--chain", wanted.chain}, {"--page", wanted.page}}, wanted.file);
+  if (lost) return refuse(*lost);
+  const auto named = load_failed_run(target, wanted.file, wanted.seed);
   if (!named) return named.error();
   RunFiles files;
-  if (!written.chain.empty()) files.push_back(chain_file(written.chain, events));
-  if (!written.page.empty()) files.push_back(page_file(written.page));
+  if (!wanted.chain.empty()) files.push_back(chain_file(wanted.chain, events));
+  if (!wanted.page.empty()) files.push_back(page_file(wanted.page));
   Finished run;
   if (!run_into_files(named->loaded, named->seed, files, nullptr, run)) return Exit::environment;
-  warn_of_another_run(target, file, run);
+  warn_of_another_run(target, wanted.file, run);
+  return print_result(result_lines(named->loaded, run, false), exit_of(run));
+}
 
-  Output out;
-  return print_result(named->loaded, run, false, out);
+Exit run(const Target& target, const ReplayArguments& wanted) {
+  if (is_journal(wanted.file)) {
+    if (wanted.seed.empty() && wanted.chain.empty()) return replay_journal(target, wanted);
+    return refuse("--seed and --chain are not for the journal of a real node");
+  }
+  if (!wanted.find.empty() || !wanted.at.empty() || wanted.walk) {
+    const auto named = load_failed_run(target, wanted.file, wanted.seed);
+    if (!named) return named.error();
+    if (wanted.find.empty()) return replay_at(*named, wanted);
+    return find_events(wanted.find, std::bind_front(run_shown, named->loaded, named->seed));
+  }
+  if (!wanted.chain.empty() || !wanted.page.empty()) return write_files(target, wanted);
+  if (wanted.seed.empty() && !wanted.state) return replay(target, wanted.file, wanted.json);
+  return refuse(
+      "--seed and --state need --at EVENT, --walk, --find WORDS, --chain FILE or --page FILE");
 }
 
 }  // namespace
@@ -286,64 +238,36 @@ Exit write_files(const Target& target, const std::string& file, const std::strin
 void add_sim_replay(CLI::App& sim, Action& action) {
   auto* command =
       sim.add_subcommand("replay", "Repeat a recorded run, or show its state at any moment");
-  struct Arguments {
-    std::string file;
-    std::string seed;
-    std::string find;
-    Written written;
-    ReplayAt at;
-  };
-  const auto arguments = std::make_shared<Arguments>();
+  const auto arguments = std::make_shared<ReplayArguments>();
   command
       ->add_option(
           "FILE", arguments->file,
           "A trace, a chain file, or the journal of a server (serve --journal); with --at, --walk, "
           "--find, --chain or --page also a scenario")
       ->required();
-  command->add_option("--at", arguments->at.at,
+  command->add_option("--at", arguments->at,
                       "Show the cluster after this event, or at this time: 4711, 1.203s. May be "
                       "given several times");
-  command->add_flag("--walk", arguments->at.walk,
+  command->add_flag("--walk", arguments->walk,
                     "Read from standard input which event to show next, one per line: an event, a "
                     "time, +1, -10, or q to quit");
-  auto* state = command->add_flag("--state", arguments->at.state,
+  auto* state = command->add_flag("--state", arguments->state,
                                   "With --at or --walk: show every part of the state by name");
   command->add_option("--seed", arguments->seed, "The seed, if FILE is a scenario");
   auto* chain =
-      command->add_option("--chain", arguments->written.chain,
+      command->add_option("--chain", arguments->chain,
                           "Write digests of the run to this file; see docs/test/BISECT.md");
   command
-      ->add_option("--window", arguments->written.window,
+      ->add_option("--window", arguments->window,
                    "With --chain: write each of these events in full: 4097..6144")
       ->needs(chain);
-  command->add_option("--page", arguments->written.page,
+  command->add_option("--page", arguments->page,
                       "Write a page that shows the run to this file; see docs/try/PAGE.md");
   command->add_option("--find", arguments->find,
                       "Print the events whose line has all these words: \"n2 request_vote\"");
-  command->add_flag("--json", arguments->at.json, "Print one JSON object instead of text")
+  command->add_flag("--json", arguments->json, "Print one JSON object instead of text")
       ->excludes(state);
-  set_action(*command, action, [arguments](const Target& target) {
-    const ReplayAt& at = arguments->at;
-    if (is_journal(arguments->file)) {
-      const bool other = !arguments->seed.empty() || !arguments->written.chain.empty();
-      if (other) return refuse("--seed and --chain are not for the journal of a real node");
-      return replay_journal(target,
-                            {arguments->file, at, arguments->find, arguments->written.page});
-    }
-    if (!arguments->find.empty()) {
-      return find(target, arguments->file, arguments->seed, arguments->find);
-    }
-    if (!at.at.empty() || at.walk) return show(target, arguments->file, arguments->seed, at);
-    if (!arguments->written.chain.empty() || !arguments->written.page.empty()) {
-      return write_files(target, arguments->file, arguments->seed, arguments->written);
-    }
-    if (!arguments->seed.empty() || at.state) {
-      return refuse(
-          "--seed and --state need --at EVENT, --walk, --find WORDS, --chain FILE or --page "
-          "FILE");
-    }
-    return replay(target, arguments->file, at.json);
-  });
+  set_action(*command, action, arguments, run);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

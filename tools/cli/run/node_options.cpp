@@ -6,7 +6,7 @@
 #include "sim/host/node/with_program.hpp"
 #include "tools/cli/base/commands.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 Wrapper add_node_options(CLI::App& command) {
   const auto arguments = std::make_shared<ProgramOptions>();
@@ -29,4 +29,4 @@ Wrapper add_node_options(CLI::App& command) {
   };
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

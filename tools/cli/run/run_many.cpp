@@ -1,14 +1,13 @@
 #include "tools/cli/run/run_many.hpp"
 
+#include <algorithm>
 #include <cerrno>
 #include <fstream>
-#include <system_error>
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
 #include "sim/host/base/output.hpp"
-#include "sim/host/run/failure_file.hpp"
 #include "sim/host/run/scope.hpp"
 #include "sim/host/search/progress.hpp"
 #include "sim/scenario/syntax/quantity.hpp"
@@ -16,29 +15,24 @@
 #include "snowflk/any_machine.hpp"
 #include "tools/cli/base/jobs_option.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
-std::string summary_line(const sim::SeedRange& seeds, const sim::Scope& scope,
-                         const SearchDriver& driver) {
-  const SearchSummary& summary = driver.summary();
-  const auto wall_ns = static_cast<u64>(driver.elapsed().count());
-  std::string line = fmt::format("seeds={} passed={} failed={} events={} events_per_s={}",
-                                 summary.runs(), summary.passed, summary.failed, summary.events,
-                                 per_second(summary.events, wall_ns));
-  if (summary.excused > 0) line += fmt::format(" excused={}", summary.excused);
-  if (summary.undecided > 0) line += fmt::format(" undecided={}", summary.undecided);
-  if (summary.twice > 0) line += fmt::format(" twice={}", summary.twice);
-  line += scope_summary(scope);
-  if (!scope.waived.empty()) line += fmt::format(" waived_runs={}", summary.waived);
-  if (summary.runs() < size_of(seeds)) {
-    line += fmt::format(" not_run={}", size_of(seeds) - summary.runs());
-  }
-  return line;
+Exit finish_seeds(const sim::Scope& scope, SearchDriver& driver) {
+  const SearchSummary& totals = driver.summary();
+  Summary line;
+  line.add("seeds", totals.runs()).add("passed", totals.passed).add("failed", totals.failed);
+  line.add("events", totals.events);
+  line.add("events_per_s", per_second(totals.events, static_cast<u64>(driver.elapsed().count())));
+  line.add_count("excused", totals.excused).add_count("undecided", totals.undecided);
+  line.add_count("twice", totals.twice).words(scope_summary(scope));
+  if (!scope.waived.empty()) line.add("waived_runs", totals.waived);
+  return driver.finish(line.add_count("not_run", totals.not_run), totals.not_run == 0);
 }
 
 /// Shows what the worlds that passed have tested of a user's type.
-void say_answers(const Target& target, const std::vector<sim::AnswerCount>& answers, Output& out) {
+void print_answers(const Target& target, const std::vector<sim::AnswerCount>& answers,
+                   Output& out) {
   if (answers.empty()) return;
   const AnyType& type = *target.user_type();
   for (std::size_t at = 0; at < answers.size(); ++at) {
@@ -50,13 +44,6 @@ void say_answers(const Target& target, const std::vector<sim::AnswerCount>& answ
   if (type.has_check() || type.make()->records() != nullptr) return;
   out.line(
       fmt::format("{} has no `void check() const`, so no rule of its own was tested", type.name()));
-}
-
-sim::Mode mode_of(std::string_view word) {
-  for (const sim::Mode mode : sim::kModes) {
-    if (word == name_of(mode)) return mode;
-  }
-  return sim::Mode::swarm;
 }
 
 }  // namespace
@@ -85,117 +72,64 @@ void add_swarm_options(CLI::App& command, SwarmArguments& arguments) {
 }
 
 OrExit<Loaded> swarm_of(const Target& target, const SwarmArguments& arguments) {
-  const sim::Mode requested = mode_of(arguments.mode);
+  const auto is_named = [&](sim::Mode each) { return name_of(each) == arguments.mode; };
+  const sim::Mode requested = *std::ranges::find_if(sim::kModes, is_named);  // CLI11 checked it.
   const sim::Mode mode = target.swarm_mode(requested);
   if (requested != mode && requested != sim::Mode::swarm) {
-    return std::unexpected(
-        refuse(fmt::format("--mode: {} runs only in the mode {}", target.name(), name_of(mode))));
+    return usage_error("--mode: {} runs only in the mode {}", target.name(), name_of(mode));
   }
-  if (mode == sim::Mode::protocol && target.user_type() != nullptr) {
-    return std::unexpected(
-        refuse(fmt::format("--mode: protocol nodes cannot replicate {}", target.name())));
+  if (!sim::system_of(target.user_code, mode).can_replicate(*target.service)) {
+    return usage_error("--mode: protocol nodes cannot replicate {}", target.name());
   }
   if (sim::draws(arguments.generator, mode)) {
     return swarm_scenario(target, mode, arguments.generator);
   }
-  return std::unexpected(refuse(fmt::format("--generator: version {} has no mode \"{}\"",
-                                            arguments.generator, name_of(mode))));
+  return usage_error("--generator: version {} has no mode \"{}\"", arguments.generator,
+                     name_of(mode));
 }
 
 OrExit<u32> twice_ppm_of(const std::string& text) {
   const auto ratio = sim::scenario::parse_ratio(text);
   if (!ratio || 1'000'000 % ratio->denominator != 0) {
-    return std::unexpected(refuse(fmt::format(
-        R"(--twice: expected a share such as 5%, 1/8 or 0, in whole millionths, found "{}")",
-        text)));
+    return usage_error(
+        R"(--twice: expected a share such as 5%, 1/8 or 0, in whole millionths, found "{}")", text);
   }
   return static_cast<u32>(ratio->numerator * (1'000'000 / ratio->denominator));
 }
 
 namespace {
 
-void complain_of_file(const std::string& file) {
-  complain(fmt::format("{}: {}", file, std::generic_category().message(errno)));
-}
+/// What all runs together have exercised.
+struct SwarmCoverage {
+  sim::scenario::FiredFaults fired{};
+  sim::StateCounts reached;
+  sim::OutcomeCounts outcomes;
+  sim::scenario::LedgerCounts ledger;
 
-/// Whether `file` can be written, checked before the runs begin. Its contents stay for now.
-bool is_writable(const std::string& file) {
-  if (std::ofstream{file, std::ios::binary | std::ios::app}) return true;
-  complain_of_file(file);
-  return false;
-}
-
-/// Writes the ledger to `file`, and prints which faults never met which phases.
-bool report_ledger(const std::string& file, const sim::scenario::LedgerCounts& counts, u64 seeds,
-                   Output& out) {
-  std::ofstream written{file, std::ios::binary};
-  written << ledger_json(counts, seeds);
-  written.flush();
-  if (!written) {
-    complain_of_file(file);
-    return false;
+  void add(const Loaded& loaded, const Finished& run) {
+    for (const auto& [name, count] : run.result.reached) reached[name] += count;
+    sim::scenario::add_fired(run.result.faults, fired);
+    outcomes.add(outcomes_of(loaded, run));
+    if (run.ledger) ledger.add(*run.ledger);
   }
+};
+
+void print_seed(const Loaded& loaded, const Finished& run, const SeedsArguments& arguments,
+                Output& out) {
+  if (arguments.quiet && exit_of(run) == Exit::pass) return;
+  if (!arguments.json && loaded.scenario.swarm) out.line(faults_line(loaded, run));
+  out.write(result_lines(loaded, run, arguments.json));
+  if (stdout_is_terminal() || arguments.json) out.flush();
+}
+
+/// Prints which faults never occurred in which phases.
+void report_ledger(const sim::scenario::LedgerCounts& counts, Output& out) {
   const std::vector<std::string> never = never_hit(counts);
   for (const std::string& pair : never) out.line("never hit: " + pair);
   const std::size_t pairs = sim::scenario::expected_pairs();
   const std::size_t ways = 2 * counts.marks.size();
   out.line(fmt::format("ledger: pairs={} ways_of_marks={} never={}", pairs, ways, never.size()));
-  return true;
 }
-
-/// Prints the result of each seed, and adds up the counts for the summary.
-class Reporter {
- public:
-  Reporter(const Loaded& loaded, SearchDriver& driver, const SeedsArguments& arguments, Output& out)
-      : loaded_(loaded), arguments_(arguments), out_(out), driver_(driver) {}
-
-  /// Returns false if printing is of no use any more.
-  bool take(Finished& run) {
-    for (const auto& [name, count] : run.result.reached) reached_[name] += count;
-    add_fired(run.result.faults, fired_);
-    outcomes_.add(outcomes_of(loaded_, run));
-    if (run.ledger) ledger_.add(*run.ledger);
-    if (arguments_.failures != "none" && driver_.wants_trace(run, driver_.summary().failed)) {
-      leave_failure_file(loaded_, arguments_.failures, run);
-    }
-    if (stdout_is_terminal()) driver_.clear_status();
-    say(run);
-    return !out_.reader_left() && !out_.failed();
-  }
-
-  void say_coverage() {
-    out_.write(reached_lines(loaded_.target, reached_));
-    if (arguments_.report) {
-      out_.write(sim::story::wrapped("came: " + phrase_fired(fired_)));
-      out_.write(outcomes_.table());
-    } else if (!arguments_.quiet) {
-      out_.line(outcomes_.summary() + " (see sim swarm --report)");
-    }
-  }
-  [[nodiscard]] const sim::scenario::LedgerCounts& ledger() const { return ledger_; }
-
- private:
-  void say(const Finished& run) {
-    if (arguments_.quiet && exit_of(run) == Exit::pass) return;
-    if (arguments_.json) {
-      out_.line(json_object(loaded_, run));
-    } else {
-      if (loaded_.scenario.swarm) out_.line(faults_line(loaded_, run));
-      out_.write(failure_lines(loaded_, run));
-      out_.line(verdict_line(run));
-    }
-    if (stdout_is_terminal() || arguments_.json) out_.flush();
-  }
-
-  const Loaded& loaded_;
-  const SeedsArguments& arguments_;
-  Output& out_;
-  SearchDriver& driver_;
-  sim::scenario::FiredFaults fired_;
-  sim::StateCounts reached_;
-  sim::OutcomeCounts outcomes_;
-  sim::scenario::LedgerCounts ledger_;
-};
 
 }  // namespace
 
@@ -205,26 +139,46 @@ Exit run_many(const Loaded& loaded, const sim::SeedRange& seeds, const SeedsArgu
   const auto budget = parse_budget(arguments.budget);
   if (!budget) return budget.error();
   const bool keeps_ledger = !arguments.ledger.empty();
-  if (keeps_ledger && !loaded.target.exposes_raft_state()) {
-    return refuse("--ledger: the simulator sees no phases in a store; use --report");
+  const std::string hidden = loaded.target.unsupported(sim::Inspection::fault_coverage);
+  if (keeps_ledger && !hidden.empty()) return refuse(hidden);
+  // Fails before the runs begin. The file keeps its contents for now.
+  if (keeps_ledger && !std::ofstream{arguments.ledger, std::ios::app}) {
+    return refuse(io_problem(arguments.ledger, errno));
   }
-  if (keeps_ledger && !is_writable(arguments.ledger)) return Exit::environment;
-  SearchDriver driver{kSwarmPolicy, {.jobs = arguments.jobs, .budget = *budget}};
-  Output out;
-  Reporter reporter{loaded, driver, arguments, out};
-  driver.run_seeds(seeds, *twice, seed_runner(loaded, keeps_ledger),
-                   [&](Finished& run) { return reporter.take(run); });
+
+  SearchDriver driver{kSwarmPolicy,
+                      {.jobs = arguments.jobs,
+                       .budget = *budget,
+                       .failures = arguments.failures,
+                       .json = arguments.json}};
+  Output& out = driver.out();
+  SwarmCoverage coverage;
+  driver.run_seeds(seeds, *twice, seed_runner(loaded, keeps_ledger), [&](Finished& run) {
+    coverage.add(loaded, run);
+    driver.save_trace(loaded, run);
+    if (stdout_is_terminal()) driver.clear_status();
+    print_seed(loaded, run, arguments, out);
+    return !out.reader_left() && !out.failed();
+  });
   if (driver.failed_to_start()) return out.finish(Exit::environment);
-  const SearchSummary& summary = driver.summary();
-  if (keeps_ledger && !report_ledger(arguments.ledger, reporter.ledger(), summary.runs(), out)) {
-    return out.finish(Exit::environment);
+
+  if (keeps_ledger) {
+    std::ofstream file{arguments.ledger};
+    file << ledger_json(coverage.ledger, driver.summary().runs()) << std::flush;
+    if (!file) return refuse(io_problem(arguments.ledger, errno));
+    report_ledger(coverage.ledger, out);
   }
-  if (!arguments.json) {
-    if (loaded.scenario.swarm) say_answers(loaded.target, summary.answers, out);
-    if (loaded.scenario.swarm) reporter.say_coverage();
-    out.line(summary_line(seeds, loaded.scenario.scope, driver));
+  if (!arguments.json && loaded.scenario.swarm) {
+    print_answers(loaded.target, driver.summary().answers, out);
+    out.write(reached_lines(loaded.target, coverage.reached));
+    if (arguments.report) {
+      out.write(sim::story::wrapped("came: " + sim::scenario::phrase_fired(coverage.fired)));
+      out.write(coverage.outcomes.table());
+    } else if (!arguments.quiet) {
+      out.line(coverage.outcomes.summary() + " (see sim swarm --report)");
+    }
   }
-  return out.finish(driver.exit_code(summary.runs() == size_of(seeds)));
+  return finish_seeds(loaded.scenario.scope, driver);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

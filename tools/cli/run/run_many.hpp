@@ -7,7 +7,7 @@
 #include "sim/swarm/swarm.hpp"
 #include "tools/cli/base/commands.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 /// What the command line says about the runs and their output.
 struct SeedsArguments {
@@ -42,4 +42,4 @@ OrExit<u32> twice_ppm_of(const std::string& text);
 /// Runs all seeds, prints a line for each, and a summary. Prints what is wrong with the arguments.
 Exit run_many(const Loaded& loaded, const sim::SeedRange& seeds, const SeedsArguments& arguments);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

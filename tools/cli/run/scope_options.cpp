@@ -3,10 +3,10 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "sim/check/raft/paper_rules.hpp"
+#include "sim/base/properties.hpp"
 #include "tools/cli/run/run_many.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 void add_scope_options(CLI::App& command, sim::Scope& scope) {
   const auto take_nodes = [&scope](const std::string& text) {
@@ -47,4 +47,4 @@ void add_scope_options(CLI::App& command, sim::Scope& scope) {
       ->each(take_waived);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

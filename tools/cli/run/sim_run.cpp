@@ -1,5 +1,6 @@
 // `snowflk sim run`: runs a scenario with one seed, told as a story, or with many seeds.
 #include <chrono>
+#include <map>
 #include <memory>
 
 #include <CLI/CLI.hpp>
@@ -20,7 +21,7 @@
 #include "tools/cli/base/overwriting.hpp"
 #include "tools/cli/run/run_many.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 /// If clients have more operations than this, the story only counts them.
@@ -28,47 +29,36 @@ constexpr u32 kOperationsToldMax = 40;
 
 struct SimRunArguments : SeedsArguments {
   std::string scenario;
-  std::string seed;   // empty: not given
-  std::string trace;  // a file; empty: none. The same for the next seven.
-  std::string chain;
-  std::string tla;
-  std::string history;
-  std::string page;
-  std::string chrome;
-  std::string shiviz;
-  std::string mermaid;
+  std::string seed;                               // empty: not given
+  std::map<std::string_view, std::string> files;  // by the name of their option; empty: none
   bool legend = false;
 };
 
 /// An option that names a file for one run to write.
 struct RunFileOption {
   const char* name;
-  std::string SimRunArguments::* path;
   std::unique_ptr<RunFile> (*make)(const std::string& path);
   const char* help;
 };
 constexpr RunFileOption kRunFileOptions[] = {
-    {"--trace", &SimRunArguments::trace, [](const std::string& path) { return trace_file(path); },
+    {"--trace", [](const std::string& path) { return trace_file(path); },
      "Write every event with its cause to this file"},
-    {"--chain", &SimRunArguments::chain, [](const std::string& path) { return chain_file(path); },
+    {"--chain", [](const std::string& path) { return chain_file(path); },
      "Write digests of the events and of the whole state to this file, without --trace; see "
      "docs/test/BISECT.md"},
-    {"--tla", &SimRunArguments::tla, tla_file,
+    {"--tla", tla_file,
      "Write the actions of Raft's specification to this file; see docs/test/TRACES.md"},
-    {"--history", &SimRunArguments::history, history_file,
+    {"--history", history_file,
      "Write what clients asked and were answered to this file; see docs/test/HISTORIES.md"},
-    {"--page", &SimRunArguments::page, [](const std::string& path) { return page_file(path); },
+    {"--page", [](const std::string& path) { return page_file(path); },
      "Write a page that shows the run to this file; see docs/try/PAGE.md"},
-    {"--chrome", &SimRunArguments::chrome, chrome_file,
-     "Write the run for Perfetto and Chrome's tracing to this file"},
-    {"--shiviz", &SimRunArguments::shiviz, shiviz_file, "Write the run for ShiViz to this file"},
-    {"--mermaid", &SimRunArguments::mermaid, mermaid_file,
-     "Write the run as a sequence diagram of Mermaid to this file"}};
+    {"--chrome", chrome_file, "Write the run for Perfetto and Chrome's tracing to this file"},
+    {"--shiviz", shiviz_file, "Write the run for ShiViz to this file"},
+    {"--mermaid", mermaid_file, "Write the run as a sequence diagram of Mermaid to this file"}};
 
 bool wants_files(const SimRunArguments& arguments) {
-  return std::ranges::any_of(kRunFileOptions, [&](const RunFileOption& option) {
-    return !(arguments.*option.path).empty();
-  });
+  return std::ranges::any_of(arguments.files,
+                             [](const auto& file) { return !file.second.empty(); });
 }
 
 // ---- The story --------------------------------------------------------------------------------
@@ -145,38 +135,38 @@ bool run_watched(const Loaded& loaded, u64 seed, const SimRunArguments& argument
                  sim::scenario::Watcher* story, Finished& run) {
   RunFiles files;
   for (const RunFileOption& option : kRunFileOptions) {
-    const std::string& path = arguments.*option.path;
+    const std::string& path = arguments.files.at(option.name);
     if (!path.empty()) files.push_back(option.make(path));
   }
   if (!run_into_files(loaded, seed, files, story, run)) return false;
   if (exit_of(run) == Exit::pass) return true;
-  if (!arguments.trace.empty()) {
-    run.failure_file = arguments.trace;
+  if (!arguments.files.at("--trace").empty()) {
+    run.failure_file = arguments.files.at("--trace");
   } else if (exit_of(run) != Exit::usage && arguments.failures != "none") {
-    leave_failure_file(loaded, arguments.failures, run);
+    write_failure_trace(loaded, path_in(arguments.failures, file_name_of(loaded, seed) + ".trace"),
+                        run);
   }
   return true;
 }
 
 Exit run_one(const Loaded& loaded, u64 seed, const SimRunArguments& arguments) {
+  const bool wants_tla = !arguments.files.at("--tla").empty();
   const auto changes = [](const sim::scenario::Step& step) {
     return step.verb == sim::scenario::Verb::change;
   };
-  if (!arguments.tla.empty() &&
-      (sim::members_may_change(sim::scenario::run_options(loaded.scenario, seed)) ||
-       std::ranges::any_of(loaded.scenario.script, changes) ||
-       std::ranges::any_of(loaded.scenario.start,
-                           [](const auto& log) { return !log.members.empty(); }))) {
+  if (wants_tla && (sim::members_may_change(sim::scenario::run_options(loaded.scenario, seed)) ||
+                    std::ranges::any_of(loaded.scenario.script, changes) ||
+                    std::ranges::any_of(loaded.scenario.start,
+                                        [](const auto& log) { return !log.members.empty(); }))) {
     return refuse(
         "--tla: the members of this world may change, and the TLA+ specification has a fixed set "
         "of servers");
   }
-  if (!arguments.tla.empty() && !loaded.target.provides(Needs::our_raft)) {
-    return refuse("--tla: the simulator cannot read the messages of " +
-                  loaded.target.protocol->name);
-  }
+  const std::string hidden = loaded.target.unsupported(sim::Inspection::tla_export);
+  if (wants_tla && !hidden.empty()) return refuse(hidden);
   const auto has_entries = [](const auto& log) { return !log.entry_terms.empty(); };
-  if (!arguments.history.empty() && std::ranges::any_of(loaded.scenario.start, has_entries)) {
+  if (!arguments.files.at("--history").empty() &&
+      std::ranges::any_of(loaded.scenario.start, has_entries)) {
     complain("--history: the file lacks the writes of \"start\", so sim check may need --initial");
   }
   // In a process of its own, so that a crash becomes a JSON object too.
@@ -193,7 +183,7 @@ Exit run_one(const Loaded& loaded, u64 seed, const SimRunArguments& arguments) {
   if (arguments.legend) out.line(sim::story::legend());
   print_title(loaded, seed, out);
   StoryTeller teller{style_of(loaded, seed), out};
-  const CurrentStory story_so_far{out};
+  const CurrentStory story_so_far{&out};
   if (!run_watched(loaded, seed, arguments, &teller, run)) return Exit::environment;
   teller.finish(run);
   out.line("");
@@ -211,14 +201,15 @@ Exit run_one(const Loaded& loaded, u64 seed, const SimRunArguments& arguments) {
 /// What is wrong with the files that were asked for; empty: nothing.
 std::string misplaced_file(const SimRunArguments& arguments) {
   std::vector<OutputFile> outputs;
-  for (const auto& [name, path, make, help] : kRunFileOptions) {
-    if ((arguments.*path).empty()) continue;
+  for (const auto& [name, make, help] : kRunFileOptions) {
+    const std::string& path = arguments.files.at(name);
+    if (path.empty()) continue;
     if (!arguments.seeds.empty()) return fmt::format("{} is for one seed: say --seed N", name);
-    if (arguments.*path == "-") {
+    if (path == "-") {
       return fmt::format(
           "{}: expected a file, found -: standard output has the story and the verdict", name);
     }
-    outputs.push_back({.option = name, .path = arguments.*path});
+    outputs.push_back({.option = name, .path = path});
   }
   return overwriting(outputs, arguments.scenario).value_or("");
 }
@@ -231,8 +222,8 @@ Exit run(const Target& target, const SimRunArguments& arguments) {
     complain(sim::scenario::describe(loaded->name, *note));
   }
   if (arguments.seeds.empty()) {
-    const auto seed = arguments.seed.empty() ? loaded->scenario.seed : parse_seed(arguments.seed);
-    return seed ? run_one(*loaded, *seed, arguments) : refuse("--seed: " + seed.error());
+    const auto seed = seed_option(arguments.seed, loaded->scenario.seed);
+    return seed ? run_one(*loaded, *seed, arguments) : seed.error();
   }
   const auto seeds = parse_seeds(arguments.seeds);
   return seeds ? run_many(*loaded, *seeds, arguments) : refuse("--seeds: " + seeds.error());
@@ -250,8 +241,8 @@ void add_sim_run(CLI::App& sim, Action& action) {
   auto* seed = command->add_option(
       "--seed", arguments->seed, "Run one seed, and tell it as a story [the seed of the scenario]");
   command->add_option("--seeds", arguments->seeds, "Run a range of seeds: 1..50")->excludes(seed);
-  for (const auto& [name, path, make, help] : kRunFileOptions) {
-    command->add_option(name, (*arguments).*path, help);
+  for (const auto& [name, make, help] : kRunFileOptions) {
+    command->add_option(name, arguments->files[name], help);
   }
   command->get_option("--chain")->excludes("--trace");
   command->add_flag("--legend", arguments->legend, "Explain the columns of the story first");
@@ -259,4 +250,4 @@ void add_sim_run(CLI::App& sim, Action& action) {
   set_action(*command, action, arguments, run);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

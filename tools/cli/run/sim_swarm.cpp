@@ -8,7 +8,7 @@
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/run/run_many.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 struct SimSwarmArguments : SeedsArguments {
@@ -40,4 +40,4 @@ void add_sim_swarm(CLI::App& sim, Action& action) {
   set_action(*command, action, arguments, run);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -3,7 +3,7 @@
 #include "sim/host/base/output.hpp"
 #include "tools/cli/server/password_prompt.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 OrExit<real::ClusterContact> contact_for(const NodeOptions& options) {
   const auto address = real::parse_address(options.at);
@@ -27,16 +27,7 @@ Exit refuse_for(const real::Failure& failure) {
   std::string text = failure.text;
   if (text.contains(": NOAUTH ")) text += " Give --user.";
   if (text.contains(": DENIED ")) text += ": give --tls-ca";
-  complain(text);
-  return failure.lasting ? Exit::usage : Exit::environment;
+  return report_error(failure.lasting ? Exit::usage : Exit::environment, text);
 }
 
-std::optional<std::string> field_of(const std::string& info, const std::string& name) {
-  const std::string start = "\n" + name + ":";
-  const auto at = info.find(start);
-  if (at == std::string::npos) return std::nullopt;
-  const auto from = at + start.size();
-  return info.substr(from, info.find_first_of("\r\n", from) - from);
-}
-
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -1,14 +1,13 @@
 // What commands share that ask a running node.
 #pragma once
 
-#include <optional>
 #include <string>
 
 #include "real/client/cluster_view.hpp"
 #include "sim/host/run/load_scenario.hpp"
 #include "tools/cli/base/commands.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 /// Which node to ask, and how to be admitted there.
 struct NodeOptions {
@@ -26,7 +25,4 @@ OrExit<real::ClusterContact> contact_for(const NodeOptions& options);
 /// Prints `failure`, and returns its exit code.
 Exit refuse_for(const real::Failure& failure);
 
-/// The value of the line "name:value" in what INFO says.
-std::optional<std::string> field_of(const std::string& info, const std::string& name);
-
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

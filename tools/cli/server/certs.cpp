@@ -1,10 +1,8 @@
 // `snowflk certs`: makes an authority, and certificates for nodes and clients.
 #include <algorithm>
-#include <charconv>
 #include <filesystem>
 #include <map>
 #include <memory>
-#include <sstream>
 #include <string>
 
 #include <CLI/CLI.hpp>
@@ -12,11 +10,12 @@
 
 #include "real/access/authority.hpp"
 #include "real/access/tls.hpp"
+#include "real/os/text.hpp"
 #include "sim/host/base/output.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/server/ask_node.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 using real::CertificateRequest;
@@ -33,14 +32,11 @@ struct CertsOptions {
 using HostsOfNodes = std::map<NodeId, std::vector<std::string>>;
 
 /// Reads "N" or "N=HOST,...".
-bool add_hosts(const std::string& text, HostsOfNodes& hosts) {
-  NodeId id;
-  const char* const end = text.data() + text.size();
-  const char* const behind = std::from_chars(text.data(), end, id.value).ptr;
-  if (id.nobody() || (behind != end && *behind != '=')) return false;
+bool add_hosts(std::string_view text, HostsOfNodes& hosts) {
+  const NodeId id{real::parse_int<u32>(real::take_field(text, '=')).value_or(0)};
+  if (id.nobody()) return false;
   std::vector<std::string>& own = hosts[id];
-  std::istringstream list{behind == end ? "" : std::string{behind + 1, end}};
-  for (std::string host; std::getline(list, host, ',');) own.push_back(host);
+  while (!text.empty()) own.emplace_back(real::take_field(text, ','));
   return true;
 }
 
@@ -66,7 +62,6 @@ real::Result<std::vector<CertificateRequest>> wanted_certificates(const CertsOpt
     return real::lasting_failure("a node's certificate names its cluster: give --cluster-id");
   }
   std::vector<CertificateRequest> requests;
-  requests.reserve(hosts.size() + options.clients.size());
   for (const auto& [id, own] : hosts) {
     requests.emplace_back(CertificateRequest::for_node({config.options.cluster, id})).hosts = own;
   }
@@ -167,4 +162,4 @@ void add_certs(CLI::App& root, Action& action) {
   set_action(command, action, options, make_certificates);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

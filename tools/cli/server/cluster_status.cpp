@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -10,7 +11,7 @@
 #include "real/peers/clock_notes.hpp"
 #include "real/peers/protection.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 using real::Report;
@@ -152,15 +153,14 @@ std::string cell_text(const StatusJson& value) {
 
 std::string table_of(const ClusterView& view, std::span<const char* const> columns) {
   std::vector<std::vector<std::string>> rows{{columns.begin(), columns.end()}};
+  std::vector<std::size_t> widths;
+  for (const std::string& heading : rows.front()) widths.push_back(heading.size());
   for (const NodeId id : shown_nodes(view)) {
     const StatusJson row = row_of(view, id);
-    rows.emplace_back();
-    for (const char* column : columns) rows.back().push_back(cell_text(row[column]));
-  }
-  std::vector<std::size_t> widths(columns.size());
-  for (const auto& row : rows) {
-    for (std::size_t at = 0; at < row.size(); ++at) {
-      widths[at] = std::max(widths[at], row[at].size());
+    std::vector<std::string>& cells = rows.emplace_back();
+    for (std::size_t at = 0; at < columns.size(); ++at) {
+      cells.push_back(cell_text(row[columns[at]]));
+      widths[at] = std::max(widths[at], cells.back().size());
     }
   }
   std::string text;
@@ -190,13 +190,12 @@ std::vector<std::string> problems_of(const ClusterView& view) {
     const std::string problem = problem_of_member(view, id);
     if (!problem.empty()) problems.push_back(fmt::format("member {}: {}", id.value, problem));
   }
-  std::vector<std::string_view> told;  // Most members say the same.
+  std::set<std::string_view> reported;  // Most members say the same.
   for (const NodeId id : view.members()) {
     const Report& node = view.of(id);
     for (const std::string_view note : {node.text("membership"), node.text("divergence")}) {
       if (note.empty() || note == node.text("problem")) continue;
-      if (std::ranges::find(told, note) != told.end()) continue;
-      told.push_back(note);
+      if (!reported.insert(note).second) continue;
       problems.push_back(fmt::format("member {} says: {}", id.value, note));
     }
   }
@@ -247,9 +246,7 @@ std::string members_as_json(const ClusterView& view) {
     StatusJson& shown = nodes.emplace_back();
     for (const char* column : kMemberColumns) shown[column] = row[column];
   }
-  StatusJson json;
-  json["nodes"] = std::move(nodes);
-  return json.dump();
+  return StatusJson::object({{"nodes", nodes}}).dump();
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

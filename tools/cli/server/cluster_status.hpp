@@ -6,7 +6,7 @@
 
 #include "real/client/cluster_view.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 using real::ClusterContact;
 using real::ClusterView;
@@ -22,4 +22,4 @@ std::string status_as_json(const ClusterView& view);
 std::string members_as_text(const ClusterView& view);
 std::string members_as_json(const ClusterView& view);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -10,7 +10,7 @@
 #include "sim/host/base/output.hpp"
 #include "tools/cli/base/commands.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 /// It looks up no name, because the file may be for another machine.
@@ -44,9 +44,7 @@ Exit check_config(const std::string& path) {
     complain("warning: " + warning);
   }
   const std::string has = secrets.summary(config);
-  Output out;
-  out.line(fmt::format("{} is valid{}{}", path, has.empty() ? "" : ": it has ", has));
-  return out.finish(Exit::pass);
+  return print_line(fmt::format("{} is valid{}{}", path, has.empty() ? "" : ": it has ", has));
 }
 
 }  // namespace
@@ -63,4 +61,4 @@ void add_config(CLI::App& root, Action& action) {
   set_action(command, action, path, check_config);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

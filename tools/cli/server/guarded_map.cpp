@@ -8,7 +8,7 @@
 
 #include "core/base/assert.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 /// What the handler knows of the map.
@@ -68,4 +68,4 @@ GuardedMap::~GuardedMap() {
 
 bool GuardedMap::is_lost() { return map_guard().lost; }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

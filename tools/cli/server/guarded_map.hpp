@@ -9,7 +9,7 @@
 
 #include "core/base/types.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 /// A process has one at a time.
 class GuardedMap {
@@ -29,4 +29,4 @@ class GuardedMap {
   MutableBytes bytes_;
 };
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

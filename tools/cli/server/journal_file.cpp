@@ -16,7 +16,7 @@
 #include "sim/journal/node_state.hpp"
 #include "sim/world/effects_digest.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 namespace journal = sim::journal;
@@ -46,22 +46,22 @@ std::expected<bool, int> has_form_of_journal(int fd) {
 }
 
 /// A server holds the lock of its journal. File systems without locks are not refused.
-std::expected<void, real::Failure> lock_journal(const real::Fd& file, const std::string& path) {
+real::Result<void> lock_journal(const real::Fd& file, const std::string& path) {
   constexpr Duration kLockTimeout = seconds(1);  // for a server that was just killed
   if (real::take_lock(file.get(), kLockTimeout) || errno != EWOULDBLOCK) return {};
-  return std::unexpected{real::Failure{"another server writes the journal " + path}};
+  return real::fail("another server writes the journal " + path);
 }
 
 /// Fails unless `path` is free, or has the journal of a server that has ended.
-std::expected<void, real::Failure> judge_earlier(const std::string& path) {
+real::Result<void> judge_earlier(const std::string& path) {
   const real::Failure foreign{path + " exists already, and is not a journal", true};
   struct stat status{};
   if (::lstat(path.c_str(), &status) != 0 && errno == ENOENT) return {};
   if (status.st_mode != 0 && !S_ISREG(status.st_mode)) return std::unexpected{foreign};
   const real::Fd file{::open(path.c_str(), O_RDONLY | O_CLOEXEC)};
-  if (!file.open()) return std::unexpected{real::system_failure("open the journal " + path)};
+  if (!file.open()) return real::fail_errno("open the journal " + path);
   const auto ours = has_form_of_journal(file.get());
-  if (!ours) return std::unexpected{real::system_failure("read the journal " + path, ours.error())};
+  if (!ours) return real::fail_errno("read the journal " + path, ours.error());
   if (!*ours) return std::unexpected{foreign};
   return lock_journal(file, path);
 }
@@ -72,18 +72,17 @@ real::Failure unwritable_journal(const std::string& path) {
 }
 
 /// Does nothing if there is no such file.
-std::expected<void, real::Failure> rename_journal(const std::string& from, const std::string& to) {
+real::Result<void> rename_journal(const std::string& from, const std::string& to) {
   if (std::rename(from.c_str(), to.c_str()) == 0 || errno == ENOENT) return {};
-  return std::unexpected{real::system_failure("rename " + from + " to " + to)};
+  return real::fail_errno("rename " + from + " to " + to);
 }
 
 /// Makes room for a new journal at `path`: those of earlier starts get numbers.
-std::expected<void, real::Failure> keep_earlier(const std::string& path) {
+real::Result<void> keep_earlier(const std::string& path) {
   if (::access(path.c_str(), F_OK) != 0) return {};
-  for (const auto& [from, to] : {std::pair{".2", ".3"}, std::pair{".1", ".2"}}) {
+  for (const auto& [from, to] : {std::pair{".2", ".3"}, {".1", ".2"}, {"", ".1"}}) {
     if (auto moved = rename_journal(path + from, path + to); !moved) return moved;
   }
-  if (auto moved = rename_journal(path, path + ".1"); !moved) return moved;
   return rename_journal(path + ".old", path + ".1.old");
 }
 
@@ -97,31 +96,28 @@ JournalFile::JournalFile(std::string path, u64 bytes, const node::Options& optio
 
 JournalFile::~JournalFile() { close(); }
 
-std::expected<void, real::Failure> JournalFile::open() {
+real::Result<void> JournalFile::open() {
   if (auto judged = judge_earlier(path_); !judged) return judged;
   if (auto begun = begin(first_head_.size()); !begun) return begun;
   put(first_head_);
   return {};
 }
 
-std::expected<void, real::Failure> JournalFile::begin(u64 first) {
+real::Result<void> JournalFile::begin(u64 first) {
   const std::string fresh = path_ + ".new";
   real::Fd file{::open(fresh.c_str(), O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, real::kFileMode)};
-  if (!file.open()) return std::unexpected{real::system_failure("create the journal " + fresh)};
+  if (!file.open()) return real::fail_errno("create the journal " + fresh);
   if (auto locked = lock_journal(file, fresh); !locked) return locked;
   file_ = std::move(file);
   named_ = false;
   if (::lseek(file_.get(), 0, SEEK_END) != 0 && ::ftruncate(file_.get(), 0) != 0) {
-    return std::unexpected{real::system_failure("empty the journal " + fresh)};
+    return real::fail_errno("empty the journal " + fresh);
   }
   const u64 size = std::max(bytes_, first * 2 + bytes_ / 2);
   const int reserved = ::posix_fallocate(file_.get(), 0, static_cast<off_t>(size));
-  if (reserved != 0) {
-    return std::unexpected{
-        real::system_failure("reserve space for the journal " + path_, reserved)};
-  }
+  if (reserved != 0) return real::fail_errno("reserve space for the journal " + path_, reserved);
   map_ = GuardedMap::make(file_.get(), size);
-  if (!map_) return std::unexpected{real::system_failure("map the journal " + path_)};
+  if (!map_) return real::fail_errno("map the journal " + path_);
   effects_ = {};
   std::memcpy(map_->bytes().data(), journal::kMark.data(), journal::kMark.size());
   used_ = journal::kMark.size();
@@ -130,18 +126,18 @@ std::expected<void, real::Failure> JournalFile::begin(u64 first) {
   return {};
 }
 
-std::expected<void, real::Failure> JournalFile::take_name() {
+real::Result<void> JournalFile::take_name() {
   if (auto renamed = rename_journal(path_ + ".new", path_); !renamed) return renamed;
   named_ = true;
   return {};
 }
 
 /// The new file takes the name only when it has the state, so there is always a journal.
-std::expected<void, real::Failure> JournalFile::begin_next(const node::Node& node) {
+real::Result<void> JournalFile::begin_next(const node::Node& node) {
   std::vector<std::byte> state;
   journal::save(node, state);
   if (state.size() > UINT32_MAX / 2) {
-    return std::unexpected{real::Failure{"the node's state is too large for a journal"}};
+    return real::fail("the node's state is too large for a journal");
   }
   const bool truncated = was_truncated();
   if (truncated) {
@@ -224,4 +220,4 @@ void JournalFile::after(const node::Node& node, const node::Effects& effects) {
   if (!named) end(named.error().text);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -18,7 +18,7 @@
 #include "real/server/step_watcher.hpp"
 #include "tools/cli/server/guarded_map.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 class JournalFile final : public real::StepWatcher {
  public:
@@ -30,15 +30,15 @@ class JournalFile final : public real::StepWatcher {
 
   /// The journals of the last three starts are kept, as FILE.1 to FILE.3. If FILE is no journal, or
   /// that of a running server, it is left alone, and the call fails.
-  std::expected<void, real::Failure> open() override;
+  real::Result<void> open() override;
   void before(const node::Node& node, const node::Now& now, const node::Input& input) override;
   void after(const node::Node& node, const node::Effects& effects) override;
 
  private:
   /// Begins FILE.new, with room for `first` bytes and at least as much again.
-  std::expected<void, real::Failure> begin(u64 first);
-  std::expected<void, real::Failure> begin_next(const node::Node& node);
-  std::expected<void, real::Failure> take_name();
+  real::Result<void> begin(u64 first);
+  real::Result<void> begin_next(const node::Node& node);
+  real::Result<void> take_name();
   void put(Bytes payload);
   void close();
   void end(std::string_view why);
@@ -58,4 +58,4 @@ class JournalFile final : public real::StepWatcher {
   std::vector<std::byte> record_;      // reused
 };
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

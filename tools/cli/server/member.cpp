@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <climits>
 #include <memory>
+#include <set>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include <CLI/CLI.hpp>
@@ -19,7 +19,7 @@
 #include "tools/cli/server/cluster_status.hpp"
 #include "tools/cli/server/member_changes.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 constexpr int kGivenUpMax = 4;  // of 9 members
@@ -36,11 +36,6 @@ struct MemberOptions {
   bool json = false;
 };
 
-Exit fail(Exit exit, const std::string& what) {
-  complain(what);
-  return exit;
-}
-
 Exit give_up(const MemberOptions& options) {
   auto contact = contact_for(options.node);
   if (!contact) return contact.error();
@@ -49,20 +44,15 @@ Exit give_up(const MemberOptions& options) {
   for (const unsigned member : options.members) words.push_back(std::to_string(member));
   const auto answer = contact->call(words);
   if (!answer && answer.error().lasting) return refuse_for(answer.error());
-  if (!answer) {
-    return fail(Exit::environment,
-                "it is unknown whether the members were given up: " + answer.error().text);
+  if (!answer || (answer->is_error() && answer->text.starts_with("TIMEOUT"))) {
+    const std::string& why = answer ? answer->text : answer.error().text;
+    return report_error(Exit::environment,
+                        "it is unknown whether the members were given up: " + why);
   }
-  if (answer->is_error() && answer->text.starts_with("TIMEOUT")) {
-    return fail(Exit::environment,
-                "it is unknown whether the members were given up: " + answer->text);
-  }
-  if (answer->is_error()) return fail(Exit::usage, "no member was given up: " + answer->text);
-  Output out;
-  out.line(
+  if (answer->is_error()) return refuse("no member was given up: " + answer->text);
+  return print_line(
       "the cluster uses its newest version; a member that was given up takes part again once it is "
       "upgraded");
-  return out.finish(Exit::pass);
 }
 
 Exit list_members(const MemberOptions& options) {
@@ -70,18 +60,13 @@ Exit list_members(const MemberOptions& options) {
   if (!contact) return contact.error();
   const auto view = contact->look();
   if (!view) return refuse_for(view.error());
-  Output out;
-  out.line(options.json ? members_as_json(*view) : members_as_text(*view));
-  return out.finish(Exit::pass);
+  return print_line(options.json ? members_as_json(*view) : members_as_text(*view));
 }
 
 std::vector<NodeId> ascending(const std::vector<unsigned>& numbers) {
-  std::vector<NodeId> ids;
-  ids.reserve(numbers.size());
-  for (const unsigned number : numbers) ids.push_back({number});
-  std::ranges::sort(ids);
-  ids.erase(std::ranges::unique(ids).begin(), ids.end());
-  return ids;
+  std::set<NodeId> ids;
+  for (const unsigned number : numbers) ids.insert(NodeId{number});
+  return {ids.begin(), ids.end()};
 }
 
 /// Calls run(contact, timeout, wanted) if the options are right.
@@ -94,24 +79,28 @@ Exit wait_for(Run run, const MemberOptions& options, const Wanted& wanted) {
   return run(*contact, *timeout, wanted);
 }
 
+Exit change_members(const MemberOptions& options, const real::WantedMembers& wanted) {
+  return wait_for(print_plan, options, real::plan_members(wanted));
+}
+
 Exit add_and_remove(const MemberOptions& options) {
-  WantedMembers wanted{.added = ascending(options.members),
-                       .removed = ascending(options.removed),
-                       .allows_weaker = options.allows_weaker};
+  real::WantedMembers wanted{.added = ascending(options.members),
+                             .removed = ascending(options.removed),
+                             .allows_weaker = options.allows_weaker};
   if (!options.learner) wanted.promoted = wanted.added;
   const auto both = std::ranges::find_first_of(wanted.added, wanted.removed);
   if (both != wanted.added.end()) {
     return refuse(fmt::format("member {} cannot be both added and removed", both->value));
   }
-  return wait_for(change_members, options, wanted);
+  return change_members(options, wanted);
 }
 
 Exit promote_members(const MemberOptions& options) {
-  return wait_for(change_members, options, WantedMembers{.promoted = ascending(options.members)});
+  return change_members(options, {.promoted = ascending(options.members)});
 }
 
 Exit remove_members(const MemberOptions& options) {
-  return wait_for(change_members, options, WantedMembers{.removed = ascending(options.members)});
+  return change_members(options, {.removed = ascending(options.members)});
 }
 
 Exit move_member(const MemberOptions& options) {
@@ -120,7 +109,7 @@ Exit move_member(const MemberOptions& options) {
   if (!moved->address.can_be_dialled()) {
     return refuse("ADDRESS: the other members cannot connect to " + real::text_of(moved->address));
   }
-  return wait_for(change_members, options, WantedMembers{.moved = *moved});
+  return change_members(options, {.moved = *moved});
 }
 
 Exit replace_at(ClusterContact& contact, Duration timeout, const MemberOptions& options) {
@@ -128,44 +117,42 @@ Exit replace_at(ClusterContact& contact, Duration timeout, const MemberOptions& 
   const auto info = contact.call({"INFO", "raft"});
   if (!info) return refuse_for(info.error());
   const std::string member = std::to_string(id.value);
-  const auto directory = field_of(info->text, "raft_refused_" + member);
+  const std::string directory{real::info_fields(*info).text("raft_refused_" + member)};
   const auto view = contact.look();
   const bool can_wait = view && view->best_informed().number("uses") >= raft::kWholeRaftSince;
-  if (!directory) {
-    return fail(Exit::usage,
-                fmt::format("the node at {} has seen no new disk of member {}, so there is nothing "
-                            "to replace. An earlier command may have done it: see snowflk status. "
-                            "If that member has lost its disk, start it with --join "
-                            "and --node-id {}, and give --at the address of another member",
-                            options.node.at, member, member));
+  if (directory.empty()) {
+    return refuse(
+        fmt::format("the node at {} has seen no new disk of member {}, so there is nothing "
+                    "to replace. An earlier command may have done it: see snowflk status. "
+                    "If that member has lost its disk, start it with --join "
+                    "and --node-id {}, and give --at the address of another member",
+                    options.node.at, member, member));
   }
   const auto weak = view ? real::why_too_weak(id, *view) : std::nullopt;
   if (weak && !options.allows_weaker) return refuse(*weak);
-  const auto answer = contact.call({"RAFT.REPLACE", member, *directory});
+  const auto answer = contact.call({"RAFT.REPLACE", member, directory});
   if (!answer && answer.error().lasting) return refuse_for(answer.error());
   if (!answer) {
-    return fail(Exit::environment,
-                "it is unknown whether the member was replaced: " + answer.error().text);
+    return report_error(Exit::environment,
+                        "it is unknown whether the member was replaced: " + answer.error().text);
   }
   if (answer->is_error()) {
     const bool unknown = answer->text.starts_with("TIMEOUT");
-    return fail(
+    return report_error(
         Exit::environment,
         fmt::format("member {} {}: {}. Is a majority of the others up?", member,
                     unknown ? "may or may not be replaced" : "is not replaced", answer->text));
   }
   const std::string done = "member " + member + " takes part again, with its new directory";
   if (can_wait) return await_member(contact, timeout, id, done);
-  Output out;
-  out.line(done);
-  return out.finish(Exit::pass);
+  return print_line(done);
 }
 
 Exit replace(const MemberOptions& options) { return wait_for(replace_at, options, options); }
 
 Exit hand_over(const MemberOptions& options) {
-  return wait_for(transfer_leadership, options,
-                  NodeId{options.members.empty() ? 0 : options.members.front()});
+  const NodeId target{options.members.empty() ? 0 : options.members.front()};
+  return wait_for(print_plan, options, real::plan_transfer(target));
 }
 
 /// Adds the subcommands of `snowflk member`. Only one is chosen, so they share their options.
@@ -266,4 +253,4 @@ void add_member(CLI::App& root, Action& action) {
       "will not be upgraded soon. Each takes part again once it is upgraded.");
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

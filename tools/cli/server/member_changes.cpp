@@ -10,8 +10,7 @@
 #include "tools/cli/server/ask_node.hpp"
 #include "tools/cli/server/cluster_status.hpp"
 
-namespace snowflk::tools {
-namespace {
+namespace snowflk::host::cli {
 
 using real::NextStep;
 using StepKind = NextStep::Kind;
@@ -29,16 +28,6 @@ Exit print_plan(real::ClusterContact& contact, Duration timeout, const real::Pla
   if (!done) return refuse_for(done.error());
   out.line(*done);
   return out.finish(Exit::pass);
-}
-
-}  // namespace
-
-Exit change_members(real::ClusterContact& contact, Duration timeout, const WantedMembers& wanted) {
-  return print_plan(contact, timeout, real::plan_members(wanted));
-}
-
-Exit transfer_leadership(real::ClusterContact& contact, Duration timeout, NodeId target) {
-  return print_plan(contact, timeout, real::plan_transfer(target));
 }
 
 Exit await_member(real::ClusterContact& contact, Duration timeout, NodeId id,
@@ -61,4 +50,4 @@ Exit await_member(real::ClusterContact& contact, Duration timeout, NodeId id,
   return print_plan(contact, timeout, plan);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

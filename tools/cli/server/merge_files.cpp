@@ -1,18 +1,16 @@
 // `snowflk merge`: a running node gives back the space of what was overwritten or deleted.
-#include <charconv>
-#include <chrono>
 #include <memory>
 #include <string>
-#include <thread>
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
+#include "real/os/clock.hpp"
 #include "sim/host/base/output.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/server/ask_node.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 struct Space {
@@ -23,13 +21,12 @@ struct Space {
 real::Result<Space> ask_for_space(real::ClusterContact& client, const std::string& at) {
   const auto info = client.call({"INFO", "persistence", "bitcask"});
   if (!info) return std::unexpected{info.error()};
-  const auto bytes = field_of(info->text, "bitcask_file_bytes");
-  if (info->is_error() || !bytes) {
-    return std::unexpected{real::Failure{at + ": it runs an older version, which cannot merge"}};
+  const real::Report fields = real::info_fields(*info);
+  if (info->is_error() || fields.text("bitcask_file_bytes").empty()) {
+    return real::fail(at + ": it runs an older version, which cannot merge");
   }
-  Space space{.busy = field_of(info->text, "aof_rewrite_in_progress") == "1"};
-  std::from_chars(bytes->data(), bytes->data() + bytes->size(), space.bytes);
-  return space;
+  return Space{.bytes = fields.number("bitcask_file_bytes"),
+               .busy = fields.text("aof_rewrite_in_progress") == "1"};
 }
 
 Exit run(const NodeOptions& node) {
@@ -42,14 +39,12 @@ Exit run(const NodeOptions& node) {
   if (told->is_error()) return refuse_for({node.at + ": " + told->text});
   auto after = ask_for_space(*client, node.at);
   while (after && after->busy) {
-    std::this_thread::sleep_for(std::chrono::milliseconds{50});
+    real::sleep_for(milliseconds(50));
     after = ask_for_space(*client, node.at);
   }
   if (!after) return refuse_for(after.error());
-  Output out;
-  out.line(
+  return print_line(
       fmt::format("files: {} MiB before, {} MiB after", before->bytes >> 20, after->bytes >> 20));
-  return out.finish(Exit::pass);
 }
 
 }  // namespace
@@ -66,4 +61,4 @@ void add_merge_files(CLI::App& root, Action& action) {
   set_action(command, action, node, run);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -3,7 +3,7 @@
 
 #include "tools/cli/server/ask_node.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 void add_node_options(CLI::App& command, NodeOptions& options, const std::string& about) {
   command.add_option("--at", options.at, about)->capture_default_str();
@@ -19,4 +19,4 @@ void add_node_options(CLI::App& command, NodeOptions& options, const std::string
   command.add_option("--tls-key", options.files.key, "The private key of that certificate");
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -13,7 +13,7 @@
 #include "tools/cli/server/ask_node.hpp"
 #include "tools/cli/server/password_prompt.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 struct PasswordOptions {
@@ -36,9 +36,7 @@ Exit print_user(const PasswordOptions& options) {
   }
   const auto hash = real::PasswordHash::make(*password);
   if (!hash) return refuse_for(hash.error());
-  Output out;
-  out.line(real::User{.name = options.name, .rights = *rights, .password = *hash}.line());
-  return out.finish(Exit::pass);
+  return print_line(real::User{.name = options.name, .rights = *rights, .password = *hash}.line());
 }
 
 }  // namespace
@@ -57,4 +55,4 @@ void add_password(CLI::App& root, Action& action) {
   set_action(command, action, options, print_user);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -6,7 +6,7 @@
 #include "real/access/password.hpp"
 #include "sim/host/base/files.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 real::Result<std::string> prompt_for_password(std::string_view prompt) {
   termios before{};
@@ -33,4 +33,4 @@ real::Result<std::string> prompt_for_password(std::string_view prompt) {
   return real::password_in(line, "standard input");
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -6,9 +6,9 @@
 
 #include "real/os/fd.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 /// Reads one line. At a terminal it shows `prompt`, and hides what is typed.
 real::Result<std::string> prompt_for_password(std::string_view prompt);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
+#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -28,7 +29,7 @@
 #include "tools/cli/server/server_signals.hpp"
 #include "tools/cli/server/step_sampler.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 constexpr std::string_view kFirstStartAdvice =
@@ -39,12 +40,9 @@ struct ServeOptions {
   std::string file;
   bool bootstrap = false;
   bool trusts_state = false;
-  int samples = -1;                // a descriptor
-  std::vector<std::string> flags;  // one for each key, in the order of the table
-  std::vector<CLI::Option*> given;
+  int samples = -1;                             // a descriptor
+  std::map<std::size_t, std::string> settings;  // the given flags, by their index in real::keys()
 };
-
-using Judged = std::expected<void, real::Failure>;
 
 /// What the process has besides its server. The signals' thread may write a line, so it ends first.
 struct ServingProcess {
@@ -70,7 +68,7 @@ bool is_service_variable(std::string_view name, std::string_view value) {
 
 /// Refuses a variable that looks like a mistyped key. Other variables with the prefix may belong to
 /// somebody else, so they only cause a message.
-Judged judge_unknown_variables(const real::Config& config, ServingProcess& process) {
+real::Result<void> judge_unknown_variables(const real::Config& config, ServingProcess& process) {
   constexpr std::string_view kPrefix = "SNOWFLK_";
   std::vector<std::string> known;
   for (const auto& key : real::keys()) known.push_back(real::variable_of(key));
@@ -80,21 +78,20 @@ Judged judge_unknown_variables(const real::Config& config, ServingProcess& proce
     if (!name.starts_with(kPrefix) || std::ranges::find(known, name) != known.end()) continue;
     if (is_service_variable(name, line.substr(name.size()))) continue;
     std::vector<std::string_view> words;
-    for (const auto& variable : known) {
-      words.push_back(std::string_view{variable}.substr(kPrefix.size()));
-    }
+    for (const std::string_view variable : known) words.push_back(variable.substr(kPrefix.size()));
     const auto near = nearest(name.substr(kPrefix.size()), words);
     const std::string what = fmt::format("unknown variable {}", name.substr(0, 60));
-    if (near) {
-      return std::unexpected{
-          real::Failure{fmt::format("{}; did you mean '{}{}'?", what, kPrefix, *near)}};
-    }
+    if (near) return real::fail(fmt::format("{}; did you mean '{}{}'?", what, kPrefix, *near));
     process.tell(config, real::LogLevel::info, what + ": it is ignored");
   }
   return {};
 }
 
-Judged read_environment(real::Config& config) {
+real::Result<void> configure(real::Config& config, const ServeOptions& options,
+                             ServingProcess& process) {
+  if (!options.file.empty()) {
+    if (auto done = read_config_file(config, options.file); !done) return done;
+  }
   for (const auto& key : real::keys()) {
     const std::string variable = real::variable_of(key);
     // NOLINTNEXTLINE(concurrency-mt-unsafe): nothing here sets the environment.
@@ -102,25 +99,10 @@ Judged read_environment(real::Config& config) {
     if (text == nullptr) continue;
     if (auto done = real::set_from(config, key, text, variable); !done) return done;
   }
-  return {};
-}
-
-Judged read_flags(real::Config& config, const ServeOptions& options) {
-  for (std::size_t i = 0; i < options.flags.size(); ++i) {
-    if (options.given[i]->count() == 0) continue;
-    const auto& key = real::keys()[i];
-    auto done = real::set_from(config, key, options.flags[i], real::flag_of(key));
-    if (!done) return done;
+  for (const auto& [index, text] : options.settings) {
+    const real::Key& key = real::keys()[index];
+    if (auto done = real::set_from(config, key, text, real::flag_of(key)); !done) return done;
   }
-  return {};
-}
-
-Judged configure(real::Config& config, const ServeOptions& options, ServingProcess& process) {
-  if (!options.file.empty()) {
-    if (auto done = read_config_file(config, options.file); !done) return done;
-  }
-  if (auto done = read_environment(config); !done) return done;
-  if (auto done = read_flags(config, options); !done) return done;
   config.options.bootstrap = options.bootstrap;
   config.options.trusts_state = options.trusts_state;
   return judge_unknown_variables(config, process);
@@ -146,9 +128,10 @@ real::Result<std::unique_ptr<real::Server>> start_server(real::Config config,
 }
 
 /// The failure is lasting if a restart does not help.
-Judged run_node(real::Config& config, const ServeOptions& options, ServingProcess& process) {
+real::Result<void> run_node(real::Config& config, const ServeOptions& options,
+                            ServingProcess& process) {
   using real::lasting_failure;
-  const Judged read = configure(config, options, process);
+  const auto read = configure(config, options, process);
   if (!read) return lasting_failure(read.error().text);
   std::string warning;
   if (auto learned = real::learn_of_cluster(config, warning); !learned) return learned;
@@ -169,24 +152,22 @@ Judged run_node(real::Config& config, const ServeOptions& options, ServingProces
   const auto server = start_server(config, process.signals, options.samples);
   if (!server) return std::unexpected{server.error()};
   time_user_code();
-  real::ServerEnd end = (*server)->run();
+  node::Halt end = (*server)->run();
   if (end.kind == node::HaltKind::stopped) return {};
   if (end.reason.ends_with("not told to bootstrap")) {
     end.reason += fmt::format("; {}", kFirstStartAdvice);
   }
-  return std::unexpected{real::Failure{end.reason, end.kind == node::HaltKind::refused}};
+  return real::fail(end.reason, end.kind == node::HaltKind::refused);
 }
 
 Exit serve(const Target& target, const ServeOptions& options) {
   real::Config config;
   config.options.type = target.service;
   ServingProcess process;
-  const Judged begun = process.signals.start();
-  if (const Judged both = begun ? process.errors.start() : begun; !both) {
-    complain(both.error().text);
-    return Exit::environment;
-  }
-  const Judged ended = run_node(config, options, process);
+  auto started = process.signals.start();
+  if (started) started = process.errors.start();
+  if (!started) return report_error(Exit::environment, started.error().text);
+  const auto ended = run_node(config, options, process);
   real::end_log();
   if (!ended) process.tell(config, real::LogLevel::error, ended.error().text);
   process.errors.flush(seconds(1));
@@ -226,14 +207,14 @@ void add_serve(CLI::App& root, Action& action) {
                    "node sends its snapshot to others");
   command.add_option(kSamplesFlag, options->samples)->group("");  // Only the demo gives it.
   real::Config defaults;
-  options->flags.resize(real::keys().size());
   for (std::size_t i = 0; i < real::keys().size(); ++i) {
     const auto& key = real::keys()[i];
-    auto* option =
-        command.add_option(real::flag_of(key), options->flags[i], help_of_setting(key, defaults));
-    options->given.push_back(option->option_text(value_name_of(key.slot(defaults))));
+    const auto store = [options, i](const std::string& text) { options->settings[i] = text; };
+    command
+        .add_option_function<std::string>(real::flag_of(key), store, help_of_setting(key, defaults))
+        ->option_text(value_name_of(key.slot(defaults)));
   }
   set_action(command, action, options, serve);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -8,13 +8,14 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdlib>
+#include <tuple>
 
 #include "real/os/clock.hpp"
 #include "real/os/log.hpp"
 #include "real/os/threads.hpp"
 #include "real/server/server.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 using real::LogLevel;
@@ -44,7 +45,7 @@ real::Result<void> ServerSignals::start() {
   ::pthread_sigmask(SIG_BLOCK, &set, nullptr);
   ::signal(SIGXFSZ, SIG_IGN);  // A file beyond `ulimit -f` is then a failed call like any other.
   ready_ = real::Fd{::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
-  if (!ready_.open()) return std::unexpected{real::system_failure("make an eventfd")};
+  if (!ready_.open()) return real::fail_errno("make an eventfd");
   return real::start_thread(thread_, [this] { watch(); });
 }
 
@@ -71,16 +72,14 @@ void ServerSignals::watch() {
     ::eventfd_write(ready_.get(), 1);
   }
   real::log(LogLevel::warn, "the node has not stopped in time, so the process ends now");
-  std::this_thread::sleep_for(std::chrono::nanoseconds{kLastMoment.value});  // for that line
+  real::sleep_for(kLastMoment);  // for that line
   std::_Exit(0);
 }
 
 void ServerSignals::pass_on(real::Server& server, bool may_cut) {
   eventfd_t count = 0;
   ::eventfd_read(ready_.get(), &count);
-  if (reloads_.exchange(false)) {
-    [[maybe_unused]] const auto logged = server.reload();
-  }
+  if (reloads_.exchange(false)) std::ignore = server.reload();  // It logs the outcome.
   for (u32 left = stops_.exchange(0); left > 0; --left) {
     notify_systemd("STOPPING=1");
     server.stop();
@@ -113,4 +112,4 @@ void notify_systemd(std::string_view state) {
   }
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -11,7 +11,7 @@ namespace snowflk::real {
 class Server;
 }
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 /// Takes the signals on a thread of its own, and passes them to the server's loop. If the process
 /// does not end in time after a request to stop, that thread ends it, whatever hangs.
@@ -48,4 +48,4 @@ class ServerSignals {
 /// Sends `state` to the socket in NOTIFY_SOCKET, if that is set.
 void notify_systemd(std::string_view state);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -1,16 +1,16 @@
 // `snowflk status`: one table for a running cluster, from any of its nodes.
 #include <memory>
-#include <string>
 
 #include <CLI/CLI.hpp>
 
+#include "real/os/clock.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/host/base/stop_signals.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/server/ask_node.hpp"
 #include "tools/cli/server/cluster_status.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 struct StatusOptions {
@@ -65,4 +65,4 @@ void add_status(CLI::App& root, Action& action) {
   set_action(command, action, options, run);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -4,8 +4,6 @@
 #include <sys/ioctl.h>
 #include <sys/socket.h>
 
-#include <algorithm>
-
 #include <fmt/format.h>
 
 #include "sim/base/text/command_text.hpp"
@@ -16,7 +14,7 @@
 #include "sim/story/phrases.hpp"
 #include "sim/systems/full/node/full_node.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 using sim::page::Weight;
@@ -98,15 +96,14 @@ void add_files(const node::Node& node, Sample& sample) {
 
 }  // namespace
 
-std::expected<void, real::Failure> StepSampler::open() {
+real::Result<void> StepSampler::open() {
   int type = 0;
   socklen_t size = sizeof type;
   if (::getsockopt(socket_, SOL_SOCKET, SO_TYPE, &type, &size) != 0 || type != SOCK_SEQPACKET) {
-    return std::unexpected{real::Failure{
-        .text = fmt::format("{} is only for the nodes that a demo starts", kSamplesFlag),
-        .lasting = true}};
+    return real::lasting_failure(
+        fmt::format("{} is only for the nodes that a demo starts", kSamplesFlag));
   }
-  return next_ ? next_->open() : std::expected<void, real::Failure>{};
+  return next_ ? next_->open() : real::Result<void>{};
 }
 
 void StepSampler::before(const node::Node& node, const node::Now& now, const node::Input& input) {
@@ -184,4 +181,4 @@ void StepSampler::after(const node::Node& node, const node::Effects& effects) {
   ::send(socket_, &last_, sizeof last_, MSG_DONTWAIT | MSG_NOSIGNAL);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -16,7 +16,7 @@
 #include "real/server/step_watcher.hpp"
 #include "sim/page/page_data.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 /// The option of `serve` that names the socket's descriptor.
 inline constexpr const char* kSamplesFlag = "--samples-fd";
@@ -58,7 +58,7 @@ class StepSampler final : public real::StepWatcher {
   StepSampler(int socket, std::unique_ptr<real::StepWatcher> next)
       : socket_(socket), next_(std::move(next)) {}
 
-  std::expected<void, real::Failure> open() override;
+  real::Result<void> open() override;
   void before(const node::Node& node, const node::Now& now, const node::Input& input) override;
   void after(const node::Node& node, const node::Effects& effects) override;
 
@@ -79,4 +79,4 @@ class StepSampler final : public real::StepWatcher {
   Sample last_;
 };
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -5,8 +5,8 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
-#include "core/trace/json.hpp"
 #include "sim/host/base/output.hpp"
+#include "sim/host/base/summary.hpp"
 #include "sim/host/run/failed_run.hpp"
 #include "sim/host/shrink/explained_page.hpp"
 #include "sim/host/shrink/shrink_run.hpp"
@@ -16,39 +16,31 @@
 #include "sim/search/shrink_script.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/jobs_option.hpp"
-#include "tools/cli/base/overwriting.hpp"
+#include "tools/cli/shrink/failure_arguments.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 using sim::search::Failure;
 
-struct ShrinkArguments {
-  std::string file;
-  std::string seed;
+struct ShrinkArguments : FailureArguments {
   std::string out;
-  std::string page;
   u64 runs = 20'000;
-  unsigned jobs = 1;
-  bool json = false;
 };
 
-std::string as_json(const ShrunkFile& file, const Failure& failure, bool minimal, u64 runs) {
-  std::string line;
-  trace::JsonWriter json{line};
-  json.begin_object()
-      .member("file", file.last() ? file.path() : "")
-      .member("property", failure.property);
+std::string shrink_summary(const ShrunkFile& file, const Failure& failure, bool minimal, u64 runs,
+                           bool json) {
+  Summary line;
+  line.json().member("file", file.last() ? file.path() : "").member("property", failure.property);
   if (file.last()) {
     const auto& [scenario, trial] = *file.last();
-    json.member("nodes", scenario.nodes)
-        .member("steps", scenario.script.size())
-        .member("faults", sim::search::count_faults(scenario))
-        .member("inputs", trial.events)
-        .member("schedule", scenario.recorded);
+    const std::size_t steps = scenario.script.size();
+    const auto faults = sim::search::count_faults(scenario);
+    line.add("nodes", scenario.nodes).json().member("steps", steps).member("faults", faults);
+    if (scenario.recorded || steps != 0) line.text("events", steps).text("faults", faults);
+    line.add("inputs", trial.events).json().member("schedule", scenario.recorded);
   }
-  json.member("runs", runs).member("minimal", minimal).end_object();
-  return line;
+  return line.add("runs", runs).add("minimal", minimal).line(json) + '\n';
 }
 
 /// What the user can learn from a scenario that still fails by its own claim, and what to do next.
@@ -71,18 +63,15 @@ std::string advice_on_claim(const sim::scenario::Scenario& shrunk, const Loaded&
 }
 
 /// Prints the result. After a signal the file is complete too, and can be shrunk further.
-Exit tell(const ShrunkFile& file, const FailedRun& original, const Failure& failure, bool minimal,
-          u64 runs, bool json) {
+Exit print_shrunk(const ShrunkFile& file, const FailedRun& original, const Failure& failure,
+                  bool minimal, u64 runs, bool json) {
   const Exit code = StopSignals::asked() && !minimal ? Exit::unfinished : Exit::pass;
-  Output out;
-  if (json) {
-    out.line(as_json(file, failure, minimal, runs));
-    return out.finish(code);
-  }
+  const std::string summary = shrink_summary(file, failure, minimal, runs, json);
+  if (json) return print_result(summary, code);
   if (!file.last()) {
-    out.line("stopped: by a signal, before there was a smaller scenario");
-    return out.finish(code);
+    return print_result("stopped: by a signal, before there was a smaller scenario\n", code);
   }
+  Output out;
   const auto& [scenario, trial] = *file.last();
   if (code == Exit::unfinished) {
     out.line(
@@ -90,8 +79,7 @@ Exit tell(const ShrunkFile& file, const FailedRun& original, const Failure& fail
                     sim_command_line(original.loaded.target, "shrink " + shell_word(file.path()))));
   }
   out.line(fmt::format("{} does not hold: {}", failure.property, trial.failure.sentence));
-  const bool of_claim = sim::search::is_of_claim(failure);
-  if (of_claim) {
+  if (sim::search::is_of_claim(failure)) {
     out.line(advice_on_claim(scenario, original.loaded, failure));
   } else if (!scenario.recorded) {
     out.line("no schedule of this run fails alike, so the result keeps the form of the scenario");
@@ -100,21 +88,12 @@ Exit tell(const ShrunkFile& file, const FailedRun& original, const Failure& fail
   out.line(fmt::format("the smallest scenario that fails alike: {} ({}{})", file.path(),
                        sim_command_line(original.loaded.target, "run " + shell_word(file.path())),
                        sim::scenario::needs_two_runs(failure.property) ? twice : ""));
-  const std::string schedule = fmt::format(" events={} faults={}", scenario.script.size(),
-                                           sim::search::count_faults(scenario));
-  out.line(fmt::format("shrunk nodes={}{} inputs={} runs={} minimal={}", scenario.nodes,
-                       scenario.recorded || !scenario.script.empty() ? schedule : "", trial.events,
-                       runs, minimal ? "yes" : "no"));
+  out.write("shrunk " + summary);
   return out.finish(code);
 }
 
 Exit run(const Target& target, const ShrinkArguments& arguments) {
-  if (const auto lost =
-          overwriting({{"--out", arguments.out}, {"--page", arguments.page}}, arguments.file)) {
-    return refuse(*lost);
-  }
-  if (const auto why = misplaced_page(arguments.page)) return refuse(*why);
-  const auto failed = load_failed_run(target, arguments.file, arguments.seed);
+  const auto failed = arguments.load(target, arguments.out);
   if (!failed) return failed.error();
   WatchedEffort effort{target, arguments.jobs};
   const Failure failure = sim::search::with_finding(
@@ -122,18 +101,14 @@ Exit run(const Target& target, const ShrinkArguments& arguments) {
       failed->loaded.scenario);
   ShrunkFile file{arguments.out.empty() ? shrunk_file_name(*failed) : arguments.out, failure,
                   *failed};
-  const auto tell_so_far = [&](bool minimal) {
-    effort.clear();
-    return tell(file, *failed, failure, minimal, effort.runs, arguments.json);
-  };
   effort.clear();
   if (effort.stopped()) {
     if (!arguments.page.empty()) complain("there is no page, because the run itself had not ended");
-    return tell_so_far(false);
+    return print_shrunk(file, *failed, failure, false, effort.runs, arguments.json);
   }
   if (failure.none()) {
     const bool is_control = failed->loaded.scenario.verdict.has_value();
-    return refuse(fmt::format("{} passes{}", failed->origin,
+    return refuse(fmt::format("{} passes{}", failed->origin(),
                               is_control ? ": remove its \"verdict\" to shrink that failure" : ""));
   }
   if (failure.kind == sim::ViolationKind::mistake) {
@@ -143,10 +118,11 @@ Exit run(const Target& target, const ShrinkArguments& arguments) {
   effort.clear();
   if (!minimal) return refuse(minimal.error());
   if (!arguments.page.empty() &&
-      !leave_shrunk_page(arguments.page, *failed, file, failure, *minimal, effort)) {
+      !write_shrunk_report(arguments.page, *failed, file, failure, *minimal, effort)) {
     return Exit::environment;
   }
-  return tell_so_far(*minimal);
+  effort.clear();
+  return print_shrunk(file, *failed, failure, *minimal, effort.runs, arguments.json);
 }
 
 }  // namespace
@@ -155,11 +131,7 @@ void add_sim_shrink(CLI::App& sim, Action& action) {
   auto* command =
       sim.add_subcommand("shrink", "Turn a failed run into the smallest scenario that still fails");
   const auto arguments = std::make_shared<ShrinkArguments>();
-  command
-      ->add_option("FILE", arguments->file,
-                   "The trace that a failed run left, or a scenario that fails")
-      ->required();
-  command->add_option("--seed", arguments->seed, "The seed that fails, if FILE is a scenario");
+  arguments->add_input_options(*command);
   command->add_option("--out", arguments->out,
                       "The scenario file to write [snowflk-NAME-seedN.min.json]");
   command->add_option("--page", arguments->page,
@@ -172,4 +144,4 @@ void add_sim_shrink(CLI::App& sim, Action& action) {
   set_action(*command, action, arguments, run);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

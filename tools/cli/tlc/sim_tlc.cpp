@@ -10,7 +10,7 @@
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/tlc/tlc_run.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 struct TlcArguments {
@@ -20,11 +20,10 @@ struct TlcArguments {
 };
 
 Exit print_verdict(const TlcLines& lines, const WrongLine& wrong) {
-  Output out;
   if (wrong.sentence.empty()) {
-    out.line(fmt::format("verdict=accepted lines={}", lines.last));
-    return out.finish(Exit::pass);
+    return print_line(fmt::format("verdict=accepted lines={}", lines.last));
   }
+  Output out;
   out.line(fmt::format("line {}: {}", wrong.line, wrong.sentence));
   out.line(fmt::format("verdict=refused line={}{}{}", wrong.line,
                        wrong.variable.empty() ? "" : " variable=", wrong.variable));
@@ -53,10 +52,7 @@ Exit run(const TlcArguments& arguments) {
   const auto printed = run_tlc(*lines, {.raft = *raft, .jar = arguments.jar});
   if (!printed) return printed.error();
   const auto report = tlc_report(*printed);
-  if (!report) {
-    complain(fmt::format("TLC failed: {}", tlc_error(*printed)));
-    return Exit::environment;
-  }
+  if (!report) return report_error(Exit::environment, "TLC failed: " + tlc_error(*printed));
   return print_verdict(*lines, report->variable.empty() ? lines->after : *report);
 }
 
@@ -74,4 +70,4 @@ void add_sim_tlc(CLI::App& sim, Action& action) {
   set_action(tlc, action, arguments, run);
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

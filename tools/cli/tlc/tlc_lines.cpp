@@ -5,13 +5,16 @@
 #include <iterator>
 #include <limits>
 #include <set>
+#include <stdexcept>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
+#include "real/os/text.hpp"
 #include "sim/trace_file/tla.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 using nlohmann::json;
@@ -49,305 +52,215 @@ constexpr std::string_view kActions[] = {
 constexpr std::string_view kHandle = "Handle";
 constexpr std::string_view kStates[] = {"Follower", "Candidate", "Leader"};
 
-/// `text` for a message, without what could fill a screen.
-std::string shortened(std::string text) {
-  constexpr std::size_t kLengthMax = 40;
-  if (text.size() > kLengthMax) text.replace(kLengthMax, std::string::npos, "...");
-  return text;
-}
+/// `value` for an error message, shortened if it is long.
 std::string json_text(const json& value) {
-  return shortened(value.dump(-1, ' ', true, json::error_handler_t::replace));
+  constexpr std::size_t kLengthMax = 40;
+  const std::string text = value.dump(-1, ' ', true, json::error_handler_t::replace);
+  return text.size() > kLengthMax ? text.substr(0, kLengthMax) + "..." : text;
 }
 
-// ---- One line ---------------------------------------------------------------------------------
-
-/// Writes the line as a record. The first thing that is wrong ends that.
-class Record {
- public:
-  Record(const json& line, u64 servers, std::string& out)
-      : line_(line), servers_(servers), out_(&out) {}
-
-  void write();
-  [[nodiscard]] const std::string& wrong() const { return wrong_; }
-
- private:
-  void object(std::string what) {
-    if (wrong_.empty()) wrong_ = std::move(what);
-  }
-  void write(std::string_view text) { out_->append(text); }
-  void name(std::string_view name) { fmt::format_to(std::back_inserter(*out_), ", {} |-> ", name); }
-
-  /// The member of `in`; null, after an objection, if there is none.
-  const json& find(const json& in, std::string_view name);
-  u64 number(const json& value, std::string_view name, u64 max = kNumberMax);
-  u64 server(std::string_view name);
-  std::string word(std::string_view name);
-  void numbers(const json& value, std::string_view name, std::string_view open,
-               std::string_view close);
-  void copy(const json& in, const Member& member);
-  void message(u64 from, u64 to, std::string_view expected);
-  void variables();
-
-  const json& line_;
-  u64 servers_;
-  std::string* out_;
-  std::string wrong_;
-};
-
-const json& Record::find(const json& in, std::string_view name) {
-  static const json kNone;
-  const auto found = in.find(name);
-  if (found != in.end()) return *found;
-  object(fmt::format("it has no {}", name));
-  return kNone;
+/// Rejects the current line. tlc_lines() catches the exception.
+template <class... Args>
+[[noreturn]] void reject_line(fmt::format_string<Args...> format, Args&&... args) {
+  throw std::invalid_argument{fmt::format(format, std::forward<Args>(args)...)};
 }
 
-u64 Record::number(const json& value, std::string_view name, u64 max) {
-  if (!wrong_.empty()) return 0;
+// ---- Values -----------------------------------------------------------------------------------
+
+const json& required_member(const json& object, std::string_view name) {
+  const auto found = object.find(name);
+  if (found == object.end()) reject_line("it has no {}", name);
+  return *found;
+}
+
+u64 checked_number(const json& value, std::string_view name, u64 max = kNumberMax) {
   if (!value.is_number_unsigned()) {
-    object(fmt::format("{}: expected a whole number, found {}", name, json_text(value)));
-    return 0;
+    reject_line("{}: expected a whole number, found {}", name, json_text(value));
   }
   const u64 number = value.get<u64>();
-  if (number > max) {
-    object(fmt::format("{} is {}, but the highest is {}", name, number, max));
-  }
+  if (number > max) reject_line("{} is {}, but the highest is {}", name, number, max);
   return number;
 }
 
-u64 Record::server(std::string_view name) {
-  const u64 id = number(find(line_, name), name, servers_);
-  if (id == 0) object(fmt::format("{} is 0, but the lowest is 1", name));
+u64 server_member(const json& line, std::string_view name, u64 servers) {
+  const u64 id = checked_number(required_member(line, name), name, servers);
+  if (id == 0) reject_line("{} is 0, but the lowest is 1", name);
   return id;
 }
 
-std::string Record::word(std::string_view name) {
-  const json& value = find(line_, name);
-  if (value.is_string()) return value.get<std::string>();
-  object(fmt::format("{}: expected a name, found {}", name, json_text(value)));
-  return {};
+std::string name_member(const json& line, std::string_view name) {
+  const json& value = required_member(line, name);
+  if (!value.is_string()) reject_line("{}: expected a name, found {}", name, json_text(value));
+  return value.get<std::string>();
 }
 
-void Record::numbers(const json& value, std::string_view name, std::string_view open,
-                     std::string_view close) {
-  if (!value.is_array()) {
-    return object(fmt::format("{}: expected numbers, found {}", name, json_text(value)));
-  }
-  write(open);
-  for (std::size_t i = 0; i < value.size(); ++i) {
-    if (i > 0) write(", ");
-    write(std::to_string(number(value[i], name)));
-  }
-  write(close);
+/// "1, 2, 3"
+std::string tla_numbers(const json& value, std::string_view name) {
+  if (!value.is_array()) reject_line("{}: expected numbers, found {}", name, json_text(value));
+  std::vector<u64> numbers;
+  for (const json& item : value) numbers.push_back(checked_number(item, name));
+  return fmt::format("{}", fmt::join(numbers, ", "));
 }
 
-void Record::copy(const json& in, const Member& member) {
-  const json& value = find(in, member.name);
-  if (!wrong_.empty()) return;
-  name(member.name);
-  switch (member.form) {
-    case Form::number: return write(std::to_string(number(value, member.name)));
-    case Form::numbers: return numbers(value, member.name, "<<", ">>");
-    case Form::truth:
-      if (value.is_boolean()) return write(value.get<bool>() ? "TRUE" : "FALSE");
-      object(fmt::format("{}: expected true or false, found {}", member.name, json_text(value)));
-  }
+// ---- Records ----------------------------------------------------------------------------------
+
+/// A member of `object` as a further field of a record.
+std::string tla_field(const json& object, std::string_view name, Form form = Form::number) {
+  const json& value = required_member(object, name);
+  if (form == Form::number) return fmt::format(", {} |-> {}", name, checked_number(value, name));
+  if (form == Form::numbers) return fmt::format(", {} |-> <<{}>>", name, tla_numbers(value, name));
+  if (value.is_boolean()) return fmt::format(", {} |-> {}", name, value == true ? "TRUE" : "FALSE");
+  reject_line("{}: expected true or false, found {}", name, json_text(value));
 }
 
-/// The message as raft.tla has it, with its sender and receiver. `expected`: its type, if that must
-/// be a certain one.
-void Record::message(u64 from, u64 to, std::string_view expected) {
-  const json& message = find(line_, "message");
-  if (!wrong_.empty()) return;
+/// The message as raft.tla has it, with its sender and receiver. Its type must be `expected`,
+/// unless that is empty.
+std::string tla_message(const json& line, u64 from, u64 to, std::string_view expected) {
+  const json& message = required_member(line, "message");
   const auto found = message.find("mtype");
   const auto* type = std::ranges::find_if(kMessageTypes, [&](const MessageType& each) {
     return found != message.end() && *found == each.name;
   });
   if (type == std::end(kMessageTypes) || (!expected.empty() && type->name != expected)) {
-    return object(fmt::format("message: expected {}, found {}",
-                              expected.empty() ? "one of Raft's" : expected, json_text(message)));
+    reject_line("message: expected {}, found {}", expected.empty() ? "one of Raft's" : expected,
+                json_text(message));
   }
-  name("message");
-  write(fmt::format("[mtype |-> \"{}\", msource |-> {}, mdest |-> {}", type->name, from, to));
+  std::string text = fmt::format(", message |-> [mtype |-> \"{}\", msource |-> {}, mdest |-> {}",
+                                 type->name, from, to);
   // The log of the voter, which only a proof needs.
-  if (type->name == "RequestVoteResponse") write(", mlog |-> <<>>");
+  if (type->name == "RequestVoteResponse") text += ", mlog |-> <<>>";
   for (const Member& member : type->members) {
-    if (!member.name.empty()) copy(message, member);
+    if (!member.name.empty()) text += tla_field(message, member.name, member.form);
   }
-  write("]");
+  return text + "]";
 }
 
 /// The variables after the action.
-void Record::variables() {
-  copy(line_, {"currentTerm"});
-  name("votedFor");
-  write(std::to_string(number(find(line_, "votedFor"), "votedFor", servers_)));
-  const std::string state = word("state");
+std::string tla_variables(const json& line, u64 servers) {
+  std::string text = tla_field(line, "currentTerm");
+  const u64 vote = checked_number(required_member(line, "votedFor"), "votedFor", servers);
+  const std::string state = name_member(line, "state");
   if (std::ranges::find(kStates, state) == std::end(kStates)) {
-    return object(
-        fmt::format("state: expected Follower, Candidate or Leader, found {}", json_text(state)));
+    reject_line("state: expected Follower, Candidate or Leader, found {}", json_text(state));
   }
-  name("state");
-  write('"' + state + '"');
-  copy(line_, {"commitIndex"});
-  if (line_.contains("votesGranted")) {
-    name("votesGranted");
-    numbers(line_["votesGranted"], "votesGranted", "{", "}");
+  text += fmt::format(", votedFor |-> {}, state |-> \"{}\"", vote, state);
+  text += tla_field(line, "commitIndex");
+  if (line.contains("votesGranted")) {
+    text += ", votesGranted |-> {" + tla_numbers(line["votesGranted"], "votesGranted") + "}";
   }
-  if (line_.contains("matchIndex")) {
-    if (line_["matchIndex"].size() != servers_) {
-      return object(fmt::format("matchIndex: expected {} numbers, found {}", servers_,
-                                json_text(line_["matchIndex"])));
+  if (const auto matches = line.find("matchIndex"); matches != line.end()) {
+    if (matches->size() != servers) {
+      reject_line("matchIndex: expected {} numbers, found {}", servers, json_text(*matches));
     }
-    copy(line_, {"matchIndex", Form::numbers});
+    text += tla_field(line, "matchIndex", Form::numbers);
   }
-  if (!line_.contains("logKept") && !line_.contains("logAdded")) return;
-  copy(line_, {"logKept"});
-  copy(line_, {"logAdded", Form::numbers});
+  if (!line.contains("logKept") && !line.contains("logAdded")) return text;
+  text += tla_field(line, "logKept");
+  return text + tla_field(line, "logAdded", Form::numbers);
 }
 
-void Record::write() {
-  const u64 self = server("server");
-  const std::string action = word("action");
-  if (!wrong_.empty()) return;
+std::string tla_record(const json& line, u64 servers) {
+  const u64 self = server_member(line, "server", servers);
+  const std::string action = name_member(line, "action");
   const bool handles = action.starts_with(kHandle);
   const std::string type = handles ? action.substr(kHandle.size()) : "";
-  const bool is_known = handles ? std::ranges::find(kMessageTypes, type, &MessageType::name) !=
-                                      std::end(kMessageTypes)
-                                : std::ranges::find(kActions, action) != std::end(kActions);
-  if (!is_known) return object(fmt::format("the action {} is unknown", json_text(action)));
-  write(fmt::format("[action |-> \"{}\", server |-> {}", action, self));
-
+  const bool is_known = handles ? std::ranges::count(kMessageTypes, type, &MessageType::name) != 0
+                                : std::ranges::count(kActions, action) != 0;
+  if (!is_known) reject_line("the action {} is unknown", json_text(action));
+  std::string text = fmt::format("[action |-> \"{}\", server |-> {}", action, self);
   if (action == "Send") {
-    message(self, server("to"), "");
-    return write("]");
+    return text + tla_message(line, self, server_member(line, "to", servers), "") + "]";
   }
   if (handles || action == "UpdateTerm") {
-    const u64 from = server("from");
-    name("from");
-    write(std::to_string(from));
-    if (handles || line_.contains("message")) {
-      message(from, self, type);
+    const u64 from = server_member(line, "from", servers);
+    text += fmt::format(", from |-> {}", from);
+    if (handles || line.contains("message")) {
+      text += tla_message(line, from, self, type);
     } else {
       // The specification has no such message. Earlier versions did not write its term.
-      const std::string_view term = line_.contains("mterm") ? "mterm" : "currentTerm";
-      name("message");
-      write(fmt::format("[mterm |-> {}]", number(find(line_, term), term)));
+      const std::string_view name = line.contains("mterm") ? "mterm" : "currentTerm";
+      const u64 term = checked_number(required_member(line, name), name);
+      text += fmt::format(", message |-> [mterm |-> {}]", term);
     }
   }
-  variables();
-  write("]");
+  return text + tla_variables(line, servers) + "]";
 }
 
 // ---- All lines --------------------------------------------------------------------------------
 
-class Translation {
- public:
-  std::expected<TlcLines, WrongLine> translate(std::string_view trace);
-
- private:
-  bool header(const json& line);
-  /// Returns false if the trace need not be read further.
-  bool line(const json& line);
-  /// Whether the message that the line takes, if any, has a Send before it.
-  [[nodiscard]] bool was_sent(const json& line) const;
-  /// What identifies a message. `event` is that in which it was sent; null: any.
-  static std::string key(const json& event, const json& from, const json& to, const json& message) {
-    return event.dump() + ":" + from.dump() + ">" + to.dump() + message.dump();
-  }
-
-  u64 servers_ = 0;
-  std::set<std::string> sent_;
-  std::string wrong_;
-  TlcLines out_;
-};
-
-bool Translation::header(const json& line) {
-  const auto schema = line.find("schema");
-  if (schema == line.end() || *schema != sim::trace_file::kTlaSchema) {
-    wrong_ = fmt::format("it is no trace for TLC, whose first line has the schema {}",
-                         sim::trace_file::kTlaSchema);
-    return false;
-  }
-  json expected = json::array();
-  const auto servers = line.find("Server");
-  if (servers != line.end()) {
-    for (u64 id = 1; id <= servers->size(); ++id) expected.push_back(id);
-  }
-  if (expected.empty() || expected.size() > sim::spec::kServersMax || *servers != expected) {
-    wrong_ = fmt::format("Server: expected [1,2,...], up to {}", sim::spec::kServersMax);
-    return false;
-  }
-  servers_ = expected.size();
-  out_.module = "---- MODULE snowflk_lines ----\nServers == {1";
-  for (u64 id = 2; id <= servers_; ++id) out_.module += ", " + std::to_string(id);
-  out_.module += "}\nLines == <<";
-  return true;
+/// Removes the first line from `trace`, and parses it.
+json take_trace_line(std::string_view& trace) {
+  const std::string_view text = real::take_field(trace, '\n');
+  json line = json::parse(text, nullptr, false);
+  if (line.is_object()) return line;
+  reject_line("expected a JSON object, found {}", text.empty() ? "an empty line" : json_text(text));
 }
 
-bool Translation::was_sent(const json& line) const {
+/// Validates the first line, and returns the ids of the servers.
+json servers_in_header(const json& line) {
+  if (!line.contains("schema") || line["schema"] != sim::trace_file::kTlaSchema) {
+    reject_line("it is no trace for TLC, whose first line has the schema {}",
+                sim::trace_file::kTlaSchema);
+  }
+  const std::size_t count = line.contains("Server") ? line["Server"].size() : 0;
+  json expected = json::array();
+  for (u64 id = 1; id <= count; ++id) expected.push_back(id);
+  if (count == 0 || count > sim::spec::kServersMax || line["Server"] != expected) {
+    reject_line("Server: expected [1,2,...], up to {}", sim::spec::kServersMax);
+  }
+  return expected;
+}
+
+/// Adds the message that `line` sends to `sent`. Returns false if it receives one that is not
+/// there.
+bool track_message(const json& line, std::set<std::string>& sent) {
+  // `event` is the one that sent the message. Earlier versions did not write it, so null means any.
+  const auto key = [&](const json& event, const char* from, const char* to) {
+    return event.dump() + ":" + line[from].dump() + ">" + line[to].dump() + line["message"].dump();
+  };
   const std::string action = line["action"];
+  if (action == "Send") {
+    sent.insert(key(line.value("event", json{}), "server", "to"));
+    sent.insert(key(json{}, "server", "to"));
+  }
   const bool receives = action.starts_with(kHandle) || action == "UpdateTerm";
   if (!receives || !line.contains("message")) return true;
-  // Earlier versions did not write the event in which a message was sent.
-  const json event = line.value("sent", json{});
-  return sent_.contains(key(event, line["from"], line["server"], line["message"]));
+  return sent.contains(key(line.value("sent", json{}), "from", "server"));
 }
 
-bool Translation::line(const json& line) {
-  if (const auto violation = line.find("violation"); violation != line.end()) {
-    out_.after.sentence = violation->is_string() ? violation->get<std::string>() : "a violation";
-    return false;
-  }
-  std::string text;
-  Record record{line, servers_, text};
-  record.write();
-  wrong_ = record.wrong();
-  if (!wrong_.empty()) return false;
-  if (line["action"] == "Send") {
-    for (const json& event : {line.value("event", json{}), json{}}) {
-      sent_.insert(key(event, line["server"], line["to"], line["message"]));
+/// Advances `out.last` with each accepted line. Returns why no run can have the next one, if any.
+WrongLine translate_trace(std::string_view trace, TlcLines& out) {
+  const json servers = servers_in_header(take_trace_line(trace));
+  out.module = "---- MODULE snowflk_lines ----\nServers == {" + tla_numbers(servers, "Server") +
+               "}\nLines == <<";
+  std::set<std::string> sent;
+  for (out.last = 1; !trace.empty(); ++out.last) {
+    const json line = take_trace_line(trace);
+    if (const auto found = line.find("violation"); found != line.end()) {
+      return {out.last + 1, "", found->is_string() ? found->get<std::string>() : "a violation"};
     }
-  } else if (!was_sent(line)) {
-    out_.after.variable = "messages";
-    out_.after.sentence =
-        fmt::format("server {} receives a message that server {} has not sent to it",
-                    line["server"].get<u64>(), line["from"].get<u64>());
-    return false;
-  }
-  out_.module += out_.module.ends_with('<') ? "\n" : ",\n";
-  out_.module += text;
-  return true;
-}
-
-std::expected<TlcLines, WrongLine> Translation::translate(std::string_view trace) {
-  u64 number = 0;
-  bool goes_on = true;
-  while (goes_on && (!trace.empty() || number == 0)) {
-    number += 1;
-    const std::string_view text = trace.substr(0, trace.find('\n'));
-    trace.remove_prefix(std::min(trace.size(), text.size() + 1));
-    const json parsed = json::parse(text, nullptr, false);
-    if (!parsed.is_object()) {
-      wrong_ = fmt::format("expected a JSON object, found {}",
-                           text.empty() ? "an empty line" : json_text(std::string{text}));
-    } else {
-      goes_on = number == 1 ? header(parsed) : line(parsed);
+    const std::string record = tla_record(line, servers.size());
+    if (!track_message(line, sent)) {
+      return {out.last + 1, "messages",
+              fmt::format("server {} receives a message that server {} has not sent to it",
+                          line["server"].get<u64>(), line["from"].get<u64>())};
     }
-    if (!wrong_.empty()) {
-      return std::unexpected(WrongLine{.line = number, .variable = {}, .sentence = wrong_});
-    }
-    if (goes_on) out_.last = number;
+    out.module += (out.last == 1 ? "\n" : ",\n") + record;
   }
-  if (!goes_on) out_.after.line = number;
-  out_.module += "\n>>\n====\n";
-  return std::move(out_);
+  return {};
 }
 
 }  // namespace
 
 std::expected<TlcLines, WrongLine> tlc_lines(std::string_view trace) {
-  return Translation{}.translate(trace);
+  TlcLines lines;
+  try {
+    lines.after = translate_trace(trace, lines);
+  } catch (const std::invalid_argument& error) {
+    return std::unexpected{WrongLine{lines.last + 1, "", error.what()}};
+  }
+  lines.module += "\n>>\n====\n";
+  return lines;
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

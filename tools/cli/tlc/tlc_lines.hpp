@@ -12,7 +12,7 @@
 
 #include "core/base/types.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 /// A line of a trace, counted from 1, and what is wrong with it.
 struct WrongLine {
@@ -30,4 +30,4 @@ struct TlcLines {
 /// The error says why `trace` is no trace.
 std::expected<TlcLines, WrongLine> tlc_lines(std::string_view trace);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -3,11 +3,11 @@
 
 #include <string_view>
 
-namespace snowflk::tools {
+namespace snowflk::host {
 
 /// snowflk_trace.tla
 std::string_view tlc_module();
 /// snowflk_trace.cfg
 std::string_view tlc_settings();
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host

@@ -10,18 +10,18 @@
 #include <fmt/format.h>
 
 #include "real/os/process.hpp"
+#include "real/os/text.hpp"
 #include "sim/host/base/files.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/host/base/scratch_directory.hpp"
 #include "sim/host/base/stop_signals.hpp"
 #include "tools/cli/tlc/tlc_module.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 namespace {
 
 std::unexpected<Exit> cannot_check(const std::string& sentence) {
-  complain(sentence);
-  return std::unexpected(Exit::environment);
+  return std::unexpected(report_error(Exit::environment, sentence));
 }
 
 /// The first executable file `name` in the directories of PATH; empty: there is none.
@@ -30,9 +30,7 @@ std::string find_program(std::string_view name) {
   const char* variable = std::getenv("PATH");
   std::string_view rest = variable == nullptr ? "" : variable;
   while (!rest.empty()) {
-    const std::string_view directory = rest.substr(0, rest.find(':'));
-    rest.remove_prefix(std::min(rest.size(), directory.size() + 1));
-    const std::filesystem::path path = std::filesystem::path{directory} / name;
+    const auto path = std::filesystem::path{real::take_field(rest, ':')} / name;
     std::error_code ignored;
     const bool is_file = std::filesystem::is_regular_file(path, ignored);
     if (is_file && ::access(path.c_str(), X_OK) == 0) return path.string();
@@ -101,7 +99,7 @@ OrExit<std::string> run_tlc(const TlcLines& lines, const TlcFiles& files) {
     return std::unexpected(Exit::unfinished);
   }
   auto printed = read_file(log);
-  if (!printed) return cannot_check(printed.error().sentence);
+  if (!printed) return cannot_check(printed.error().message);
   return *std::move(printed);
 }
 
@@ -115,9 +113,8 @@ std::optional<WrongLine> tlc_report(std::string_view printed) {
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), report.line);
   if (error != std::errc{} || end == text.data() + text.size()) return std::nullopt;
   text.remove_prefix(static_cast<std::size_t>(end - text.data()) + 1);
-  const std::size_t variable = std::min(text.size(), text.find(' '));
-  report.variable = text.substr(0, variable);
-  report.sentence = text.substr(std::min(text.size(), variable + 1));
+  report.variable = real::take_field(text, ' ');
+  report.sentence = text;
   return report;
 }
 
@@ -132,4 +129,4 @@ std::string tlc_error(std::string_view printed) {
   return "it gave no reason";
 }
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

@@ -8,7 +8,7 @@
 #include "sim/host/run/load_scenario.hpp"
 #include "tools/cli/tlc/tlc_lines.hpp"
 
-namespace snowflk::tools {
+namespace snowflk::host::cli {
 
 struct TlcFiles {
   std::string_view raft;  // the text of raft.tla
@@ -25,4 +25,4 @@ std::optional<WrongLine> tlc_report(std::string_view printed);
 /// The first error in what TLC printed.
 std::string tlc_error(std::string_view printed);
 
-}  // namespace snowflk::tools
+}  // namespace snowflk::host::cli

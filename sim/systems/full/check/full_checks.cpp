@@ -10,6 +10,7 @@
 #include "sim/systems/full/check/node/clean_stops.hpp"
 #include "sim/systems/full/check/node/ends_in_time.hpp"
 #include "sim/systems/full/check/node/fresh_reads.hpp"
+#include "sim/systems/full/check/node/leadership.hpp"
 #include "sim/systems/full/check/node/leases.hpp"
 #include "sim/systems/full/check/node/rare_steps.hpp"
 #include "sim/systems/full/check/node/stamp_pace.hpp"
@@ -45,14 +46,14 @@ class FullChecks final : public CoreRaftChecks {
       : CoreRaftChecks(options),
         bounded_steps_(options.node),
         clean_stops_(options),
-        power_trials_ppm_(options.node.power_trials_ppm) {}
+        power_probes_ppm_(options.node.power_trials_ppm) {}
   [[nodiscard]] std::unique_ptr<Checks> clone() const override {
     return std::make_unique<FullChecks>(*this);
   }
 
   void look(const World& world) override;
   void probe_nodes(const World& world) override;
-  void stop_probing() override { power_trials_ppm_ = 0; }
+  void stop_probing() override { power_probes_ppm_ = 0; }
   [[nodiscard]] bool exceeds_fault_model(const World& world, const Finding& found) const override;
 
  protected:
@@ -84,7 +85,7 @@ class FullChecks final : public CoreRaftChecks {
   LogEndRecorded log_end_recorded_;
   RareSteps rare_steps_;
   std::set<NodeId> only_voters_;  // Each of these has been the only voter at some time.
-  u32 power_trials_ppm_;
+  u32 power_probes_ppm_;
 };
 
 void FullChecks::check_step(const World& /*world*/, const StepView& view) {
@@ -100,7 +101,7 @@ void FullChecks::check_step(const World& /*world*/, const StepView& view) {
   keep(clean_stops_.observe(view));
   keep(snapshot_rules_.observe(view));
   keep(kept_for_others_.observe(view));
-  keep(kept_for_others_.judge_permissions(view));
+  keep(kept_for_others_.check_permissions(view));
   keep(stamp_pace_.observe(view));
   no_early_expiry_.observe(view);
   if (!view.events.empty()) check_events(view);
@@ -117,16 +118,16 @@ void FullChecks::check_events(const StepView& view) {
   keep(typed_states_.observe(view));
   keep(state_digest_.observe(view));
   keep(stamps_never_fall_.observe(view));
-  keep(contradictions_.observe(view));
+  keep(contradictions(view));
   committed_log_.observe(view);
 }
 
 void FullChecks::check_host(const World& world, const StepRecord& record, const StepView& view) {
   const Host& host = world.host(record.node);
-  keep(disk_rules(host, *record.effects, judged()));
+  keep(disk_rules(host, *record.effects, checked()));
   keep(hint_copy_is_used(view, host.disk));
-  keep(true_removal_.observe(world, record.node, judged()));
-  if (world.options().node.leases) keep(leases_.observe(world, record.node, judged()));
+  keep(true_removal_.observe(world, record.node, checked()));
+  if (world.options().node.leases) keep(leases_.observe(world, record.node, checked()));
   if (!view.events.empty()) model_agrees_.observe(view, host.disk);
   if (host.node->options().records_log_end) keep(log_end_recorded_.observe(host, view));
   if (record.stopped) keep(true_halt(host, record));
@@ -135,7 +136,7 @@ void FullChecks::check_host(const World& world, const StepRecord& record, const 
   keep(bounded_steps_.observe_work(view));
   keep(true_deadline(view));
   keep(fresh_reads(world, view, {committed_log_.entries().size()}));
-  if (power_trials_ppm_ != 0 && rare_steps_.is_due(view, *record.effects, power_trials_ppm_)) {
+  if (power_probes_ppm_ != 0 && rare_steps_.is_due(view, *record.effects, power_probes_ppm_)) {
     try_power_cut(world, record.node, mix64(view.event) % kPowerCutDraws);
   }
   if (!violation()) CoreRaftChecks::check_host(world, record, view);
@@ -144,31 +145,31 @@ void FullChecks::check_host(const World& world, const StepRecord& record, const 
 void FullChecks::try_power_cut(const World& world, NodeId id, u64 draw) {
   if (violation()) return;
   const LogIndex applied{committed_log_.entries().size()};
-  if (draw % 3 == 2) keep(ends_in_time(world.host(id), world.now(), draw % 2 == 0, judged()));
+  if (draw % 3 == 2) keep(ends_in_time(world.host(id), world.now(), draw % 2 == 0, checked()));
   keep(comes_back(
       world, id, world.options().seed * kPowerCutDraws + draw,
-      {vote_once_, acknowledged_entries_, state_digest_, model_agrees_, applied, judged()}));
+      {vote_once_, acknowledged_entries_, state_digest_, model_agrees_, applied, checked()}));
 }
 
 void FullChecks::probe_nodes(const World& world) {
-  if (power_trials_ppm_ == 0) return;
+  if (power_probes_ppm_ == 0) return;
   for (const NodeId id : world.nodes()) {
     for (u64 draw = 0; draw < kPowerCutDraws; ++draw) try_power_cut(world, id, draw);
   }
 }
 
 void FullChecks::compare_states(const World& world, const PlainRun& plain) {
-  judged().note("refusal_without_rot");
-  keep(unexcused_refusal(world, any_has_diverged(world) || true_alarms_.learner_has_more()));
+  checked().note("refusal_without_rot");
+  keep(unexplained_refusal(world, any_has_diverged(world) || true_alarms_.learner_has_more()));
   if (violation()) return;
   const kv::Service& service = kv::service_of(world.options().type);
   if (service.type() == nullptr) {
     keep(compare_keydirs(world, plain));
-    return keep(model_agrees_.judge(plain, starting_entries_, judged()));
+    return keep(model_agrees_.check(plain, starting_entries_, checked()));
   }
-  judged().note("equal_states");
+  checked().note("equal_states");
   keep(compare_typed_states(world, plain));
-  if (service.type()->has_check()) judged().note("invariant");
+  if (service.type()->has_check()) checked().note("invariant");
   if (!violation()) keep(typed_rules(plain, service));
 }
 
@@ -188,13 +189,13 @@ Finding FullChecks::compare_keydirs(const World& world, const PlainRun& plain) {
     if (!replay.advance_to(plain.log(), applied)) {
       return std::nullopt;  // check_replies() reports it.
     }
-    judged().note("keydir_matches_map");
+    checked().note("keydir_matches_map");
     const Instant now{world.now().value};
     // If the world has tampered with a key, the convergence test checks that key.
     const std::string_view spared = any_has_diverged(world) ? kPlantedKey : std::string_view{};
     // A node may have lost a value while it was the only voter.
     const bool inherits = std::ranges::any_of(only_voters_, [&](NodeId other) {
-      return other != id && was_blemished(world.host(other));
+      return other != id && was_corrupted(world.host(other));
     });
     if (Finding finding = keydir_matches_map(world.host(id), replay.map(), now, spared, inherits)) {
       return finding;
@@ -213,12 +214,12 @@ void FullChecks::look(const World& world) {
 void FullChecks::check_replies(const World& world, const PlainRun& plain, bool searches) {
   const kv::Service& service = kv::service_of(world.options().type);
   if (service.type() != nullptr) {
-    judged().note("rebuilt_state");
+    checked().note("rebuilt_state");
     keep(judge_by_type(plain.history(), plain.log(), service));
     return compare_states(world, plain);
   }
   CoreRaftChecks::check_replies(world, plain, searches);
-  keep(no_early_expiry_.judge(plain, world.options().node, stamp_pace_.leaps(), judged()));
+  keep(no_early_expiry_.check(plain, world.options().node, stamp_pace_.leaps(), checked()));
   if (!violation()) compare_states(world, plain);
 }
 

@@ -6,66 +6,66 @@
 #include <fmt/format.h>
 
 #include "sim/check/convergence/participants.hpp"
-#include "sim/check/convergence/unrest.hpp"
+#include "sim/check/convergence/quiescence.hpp"
 #include "sim/scenario/run/run_state.hpp"
 #include "sim/systems/full/converge/full_rules.hpp"
 #include "sim/systems/full/converge/operator_duties.hpp"
 #include "sim/systems/full/converge/type_switch.hpp"
 #include "sim/systems/full/faults/replacement.hpp"
-#include "sim/systems/full/probes/rest.hpp"
+#include "sim/systems/full/probes/quiescent_cluster.hpp"
+#include "sim/systems/raft/await_quiescence.hpp"
 #include "sim/systems/raft/final_reads.hpp"
 #include "sim/systems/raft/final_writes.hpp"
-#include "sim/systems/raft/find_rest.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {
 
-/// The members tell their versions on streams, which may take a while to recover.
+/// The members announce their versions on streams, which may take a while to recover.
 bool switches_type(RunState& run, VirtualTime limit) {
   const World& world = run.world;
   if (world.options().safety_only || core_size(world) != world.member_ids().size()) return true;
-  if (world.options().type->newest_version() > 1) run.checks->judged().note("type_switch");
+  if (world.options().type->newest_version() > 1) run.checks->checked().note("type_switch");
   if (!missing_type_switch(world)) return true;
   while (missing_type_switch(world) && world.now() < limit) {
     if (!run.run_for(world.options().node.heartbeat_interval)) return false;
   }
   run.violation = missing_type_switch(world);
-  return !run.violation && find_rest(run, limit);
+  return !run.violation && await_quiescence(run, limit);
 }
 
-/// A healthy cluster wastes nothing. Damaged disks, left-out nodes, a dispute and a segment for
-/// each entry may cost more.
-std::optional<SkipReason> excuse_of_rest(const RunState& run) {
+/// A healthy cluster wastes nothing. Damaged disks, left-out nodes, diverged states and a segment
+/// for each entry may cost more.
+std::optional<SkipReason> reason_to_skip_probes(const RunState& run) {
   const World& world = run.world;
   if (world.options().safety_only) return SkipReason::beyond_bounds;
   if (core_size(world) != world.member_ids().size()) return SkipReason::members_missing;
-  if (!unrest_of(run).empty()) return SkipReason::not_at_rest;
+  if (!why_not_converged(run).empty()) return SkipReason::not_at_rest;
   if (is_split(world)) return SkipReason::tampered;
-  if (world.options().node.compacts_on_request || !run.manner.tries_rest) {
+  if (world.options().node.compacts_on_request || !run.manner.runs_probes) {
     return SkipReason::no_feature;
   }
   return std::nullopt;
 }
 
 bool lacks_majority(RunState& run) {
-  excuse_rest(SkipReason::no_majority, run.checks->judged());
-  return is_excused(run);
+  skip_quiescent_probes(SkipReason::no_majority, run.checks->checked());
+  return has_certificate(run);
 }
 
-bool rests_well(RunState& run) {
+bool passes_quiescent_probes(RunState& run) {
   const World& world = run.world;
-  if (const auto why = excuse_of_rest(run)) {
-    excuse_rest(*why, run.checks->judged());
+  if (const auto why = reason_to_skip_probes(run)) {
+    skip_quiescent_probes(*why, run.checks->checked());
     return true;
   }
-  return run.take_trial(judge_rest(world, *run.checks));
+  return run.take_probe_result(probe_quiescent_cluster(world, *run.checks));
 }
 
 }  // namespace
 
 bool full_nodes_converge(RunState& run, VirtualTime limit) {
   if (!admit_new_directories(run, limit)) return false;
-  if (!find_rest(run, limit)) return false;
+  if (!await_quiescence(run, limit)) return false;
   const auto waits_as_copy = [&](NodeId node) {
     const bool is_new = run.world.host(node).rolled_back || run.world.host(node).lost_id ||
                         node.value > founders_of(run.world.options());
@@ -73,7 +73,7 @@ bool full_nodes_converge(RunState& run, VirtualTime limit) {
   };
   // An older copy may have learned only now what it is, and a node may have been added only now.
   if (std::ranges::any_of(run.world.nodes(), waits_as_copy)) {
-    if (!admit_new_directories(run, limit) || !find_rest(run, limit)) return false;
+    if (!admit_new_directories(run, limit) || !await_quiescence(run, limit)) return false;
   }
   if (!majority_is_possible(run.world)) {
     return lacks_majority(run);
@@ -83,12 +83,13 @@ bool full_nodes_converge(RunState& run, VirtualTime limit) {
   if (run.world.options().workload.clients > 0) {
     if (!final_reads(run, limit)) return false;
   }
-  if (run.world.options().safety_only && !unrest_of(run).empty()) {
-    run.say(fmt::format("not at rest, which is allowed beyond the bounds: {}", unrest_of(run)));
+  if (run.world.options().safety_only && !why_not_converged(run).empty()) {
+    run.say(
+        fmt::format("not at rest, which is allowed beyond the bounds: {}", why_not_converged(run)));
   } else if (majority_is_possible(run.world)) {
-    say_rest(run);
+    report_quiescence(run);
   }
-  return rests_well(run);
+  return passes_quiescent_probes(run);
 }
 
 }  // namespace snowflk::sim::scenario

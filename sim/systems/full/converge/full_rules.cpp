@@ -9,7 +9,7 @@
 #include "sim/check/convergence/participants.hpp"
 #include "sim/systems/full/check/state/keydir_matches_map.hpp"
 #include "sim/systems/full/check/storage/refusals.hpp"
-#include "sim/systems/full/converge/dispute.hpp"
+#include "sim/systems/full/converge/divergence.hpp"
 #include "sim/systems/full/faults/tampering.hpp"
 #include "sim/systems/full/node/full_node.hpp"
 
@@ -49,7 +49,7 @@ bool has_majority(const World& world, Planted state) {
   });
 }
 
-/// A missing key shows in the hash of every slice. The dispute stays on the first of them, so it
+/// A missing key shows in the hash of every slice. The comparison stays on the first of them, so it
 /// can hide that the nodes with the key have different values.
 bool seems_to_have_majority(const World& world, NodeId node) {
   const auto has_key = [&](NodeId id) { return planted_in(world.host(id)) != Planted::absent; };
@@ -65,7 +65,7 @@ class FullRules final : public ConvergenceRules {
   // A snapshot can spread a corrupted state, so the outvoted node may be the correct one.
   [[nodiscard]] RefusalCause refusal(const World& world, NodeId node) const override {
     return {.reason = refusal_reason(world, node),
-            .damages = excuses(world, node),
+            .damages = explaining_damage(world, node),
             .is_divergence = is_outvoted(world, node) && any_has_diverged(world)};
   }
 
@@ -93,7 +93,9 @@ class FullRules final : public ConvergenceRules {
     return fmt::format("n{} and the leader have different states", node.value);
   }
 
-  [[nodiscard]] bool intervene(scenario::RunState& run) const override { return end_dispute(run); }
+  [[nodiscard]] bool intervene(scenario::RunState& run) const override {
+    return resolve_divergence(run);
+  }
 
   // A node may notice late that its leader has lost power. The leader, which has restarted, ignores
   // it until it has introduced itself on a new stream.

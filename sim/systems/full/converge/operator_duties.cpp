@@ -3,14 +3,14 @@
 #include <algorithm>
 
 #include "sim/check/convergence/participants.hpp"
-#include "sim/systems/full/converge/dispute.hpp"
+#include "sim/systems/full/converge/divergence.hpp"
 #include "sim/systems/full/faults/replacement.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {
 
 /// Whether the node is on its way up with a new directory.
-bool starts_anew(const World& world, NodeId node) {
+bool starts_with_new_directory(const World& world, NodeId node) {
   const Host& host = world.host(node);
   if ((!(host.wiped && host.bootstraps) && !host.rolled_back) || host.given_up) return false;
   return !world.is_up(node) || host.node->phase() == node::Phase::booting;
@@ -46,15 +46,16 @@ bool admit_new_directories(RunState& run, VirtualTime limit) {
   constexpr Duration kPause = milliseconds(500);
   for (const NodeId node : run.world.nodes()) {
     if (run.world.is_left_out(node) || !run.world.members().has(node)) continue;
-    while (starts_anew(run.world, node) && run.world.now() < limit) {
+    while (starts_with_new_directory(run.world, node) && run.world.now() < limit) {
       if (!run.run_for(kPause)) return false;
     }
     while (waits_for_replacement(run.world, node) && majority_is_possible(run.world)) {
-      if (run.world.now() >= limit) return true;  // find_rest() says what is missing.
+      if (run.world.now() >= limit) return true;  // await_quiescence() says what is missing.
       ask_to_replace(run.world, run.controls(), node, directory_of(run.world, node));
       if (!run.run_for(kPause)) return false;
-      // The majority for the replacement may need a snapshot, and a leader in doubt sends none.
-      if (waits_for_replacement(run.world, node) && !end_dispute(run)) return false;
+      // The majority for the replacement may need a snapshot, and a leader that suspects divergence
+      // sends none.
+      if (waits_for_replacement(run.world, node) && !resolve_divergence(run)) return false;
     }
   }
   return true;

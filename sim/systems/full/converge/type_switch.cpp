@@ -23,8 +23,7 @@ Finding missing_type_switch(const World& world) {
     sentence += ": " + failure;
     break;
   }
-  return Violation{
-      .property = "type_switch", .kind = ViolationKind::liveness, .sentence = sentence};
+  return violation_of("type_switch", sentence);
 }
 
 }  // namespace snowflk::sim

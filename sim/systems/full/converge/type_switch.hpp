@@ -7,7 +7,7 @@ namespace snowflk::sim {
 
 class World;
 
-/// REQUIRES: the cluster is at rest after the healing, and all members take part.
+/// REQUIRES: the cluster is quiescent after the healing, and all members take part.
 Finding missing_type_switch(const World& world);
 
 }  // namespace snowflk::sim

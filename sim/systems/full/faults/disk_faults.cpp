@@ -74,12 +74,12 @@ bool damage_sector(World& world, const Fault& fault, StepRecord& record) {
   Host& at = target_of(world, fault, record);
   Prng& prng = world.faults().place_stream(fault.kind);
   const FaultOptions& options = world.faults().options();
-  const auto blemished = [&] {
+  const auto damaged = [&] {
     if (kKind == SectorFaultKind::bad_sector && happens(prng, options.bad_sector_meta_ppm)) {
       return at.disk.bad_meta_sector(prng);
     }
     if (kKind == SectorFaultKind::stale_read && happens(prng, options.stale_last_ppm)) {
-      return had_time_for_witness(at, world.now()) ? at.disk.stale_last() : std::nullopt;
+      return had_time_for_sync_marker(at, world.now()) ? at.disk.stale_last() : std::nullopt;
     }
     const NodeTimes& node = world.options().node;
     if (kKind == SectorFaultKind::stale_read && node.repairs && node.compacts &&
@@ -90,8 +90,8 @@ bool damage_sector(World& world, const Fault& fault, StepRecord& record) {
     const bool recent = wrong_bytes && happens(prng, options.recent_pages_ppm);
     return at.disk.blemish(kKind, prng, recent, options.stale_once);
   }();
-  if (blemished) record.what = *blemished;
-  return blemished.has_value();
+  if (damaged) record.what = *damaged;
+  return damaged.has_value();
 }
 
 // The power fails first, so that no process has the file open when it is lost.
@@ -123,7 +123,7 @@ bool damage_range(World& world, const Fault& fault, StepRecord& record) {
 
 }  // namespace
 
-bool had_time_for_witness(const Host& host, VirtualTime now) {
+bool had_time_for_sync_marker(const Host& host, VirtualTime now) {
   const VirtualTime since = now - seconds(1);
   const bool takes_part = host.running && host.node->phase() == node::Phase::running;
   return takes_part && !host.paused && host.awake_since <= since && host.disk.is_idle_since(since);

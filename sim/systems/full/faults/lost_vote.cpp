@@ -53,9 +53,9 @@ bool lose_vote_copy(World& world, const OngoingFault& ongoing, u64 /*place*/, St
     return true;
   }
   if (part.nth == kUnreadable) {
-    const auto blemished = at.disk.blemish_at(SectorFaultKind::bad_sector, file, *slot, 1, false);
-    if (blemished) record.what = *blemished;
-    return blemished.has_value();
+    const auto damaged = at.disk.blemish_at(SectorFaultKind::bad_sector, file, *slot, 1, false);
+    if (damaged) record.what = *damaged;
+    return damaged.has_value();
   }
   if (!at.disk.rot_at(file, byte)) return false;
   record.what = DiskRotted{.file = file, .offset = byte};

@@ -8,7 +8,7 @@
 namespace snowflk::sim {
 namespace {
 
-constexpr Duration kOperatorPatience = seconds(3);
+constexpr Duration kOperatorTimeout = seconds(3);
 
 /// The words of a RAFT.CHANGE, and the voters after it.
 class Change {
@@ -62,7 +62,7 @@ void Operator::ask(Prng& prng, const std::vector<std::string>& words) {
   const NodeId any = members[prng.below(members.size())];
   const NodeId asked = prng.chance({1, 2}) || world_.leader().nobody() ? any : world_.leader();
   ScriptControls{world_}.propose(asked, std::vector<std::string_view>(words.begin(), words.end()),
-                                 kOperatorPatience);
+                                 kOperatorTimeout);
 }
 
 void Operator::change_members(NodeId drawn) {
@@ -124,7 +124,7 @@ void Operator::give_command(NodeId member) {
   }
   const NodeId asked{static_cast<u32>(1 + prng.below(world_.size()))};
   const std::vector<std::string_view> call{words.begin(), words.end()};
-  ScriptControls{world_}.propose(asked, call, kOperatorPatience);
+  ScriptControls{world_}.propose(asked, call, kOperatorTimeout);
 }
 
 }  // namespace snowflk::sim

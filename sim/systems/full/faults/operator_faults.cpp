@@ -102,7 +102,7 @@ bool wipe_directory(World& world, const Fault& fault, StepRecord& record) {
   return true;
 }
 
-// An operator repeats `member replace` until the node takes part. Other faults go on meanwhile.
+// An operator repeats `member replace` until the node takes part. Other faults continue meanwhile.
 bool replace_member(World& world, const OngoingFault& part, u64 /*place*/, StepRecord& /*record*/) {
   const Fault& fault = part.fault;
   if (world.host(fault.node).forgot) {

@@ -1,4 +1,4 @@
-// What an operator does with `snowflk member`, about a lost disk or a newcomer.
+// What an operator does with `snowflk member`, about a lost disk or a joining node.
 #pragma once
 
 #include "sim/world/script/script_controls.hpp"

@@ -16,7 +16,7 @@ void mislead(node::Options& options) {
   if (std::erase(options.voters, other) == 0) options.voters.push_back(other);
 }
 
-/// The settings stay within those of the world, by which the checks judge times and sizes.
+/// The settings stay within those of the world, by which the checkers bound times and sizes.
 void vary_settings(Prng prng, u32 ppm, node::Options& options) {
   const auto vary_time = [&](Duration& time, Duration low, Duration high) {
     if (happens(prng, ppm)) time = prng.between(low, high);

@@ -10,7 +10,7 @@
 namespace snowflk::sim::hunt {
 namespace {
 
-// The causes of Signal::inputs. The cues come before them.
+// The causes of Signal::inputs. The triggers come before them.
 constexpr std::size_t kFirstInput = 2048;
 constexpr std::size_t kFirstFrame = kFirstInput + 256;
 constexpr std::size_t kFirstDiskResult = kFirstFrame + 256;
@@ -48,7 +48,7 @@ class FullCoverage final : public Coverage {
     if (!record.stepped || record.stopped) return;
     for_each_cue(record.node, node.phase(), node.raft(), *record.effects, see);
     for (const node::Event& event : record.effects->events) {
-      const auto* applied = std::get_if<node::Applied>(std::get_if<node::NodeEvent>(&event));
+      const auto* applied = event_if<node::Applied>(event);
       if (applied == nullptr || node.raft() == nullptr || applied->index <= node.store().floor()) {
         continue;
       }
@@ -56,7 +56,7 @@ class FullCoverage final : public Coverage {
       if (command.size() > 1) see(kFirstCommand + static_cast<std::size_t>(command[1]));  // its op
     }
     const Flags after = flags_of(node);
-    // A node that starts or ends changes most of its flags at once, and its cues say that.
+    // A node that starts or ends changes most of its flags at once, and its triggers say that.
     const bool same_phase =
         std::exchange(phases_[record.node.value - 1], node.phase()) == node.phase();
     for (std::size_t word = 0; same_phase && word < kFlagWords; ++word) {

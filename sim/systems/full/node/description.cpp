@@ -11,16 +11,10 @@ NodeActivity activity_of(const node::Node& node) {
   return {node.is_snapshotting(), node.is_merging(), node.is_installing(), node.is_repairing()};
 }
 
-std::vector<std::byte> bytes_at(const Disk& disk, const bitcask::RecordLocation& place) {
-  std::vector<std::byte> bytes(place.length);
-  bytes.resize(disk.peek(bitcask::data_file(place.segment), place.offset, bytes));
-  return bytes;
-}
-
 std::string shown_value(const node::Node& node, const Disk& disk, const bitcask::Found& found) {
   if (found.where == bitcask::Found::Where::memory) return shown_word(as_text(found.value));
   if (found.location == bitcask::kDamageMark) return "(damaged)";
-  std::vector<std::byte> bytes = bytes_at(disk, found.location);
+  std::vector<std::byte> bytes = disk.bytes_at(found.location);
   const auto record = node.store().check_record(found.location, bytes);
   return record ? shown_word(as_text(record->value)) : "(not readable)";
 }
@@ -78,7 +72,7 @@ std::optional<std::optional<std::string>> FullNode::value_of(const Disk& disk,
   if (found.where == bitcask::Found::Where::absent) return std::optional<std::string>{};
   if (found.where == bitcask::Found::Where::memory) return std::string{as_text(found.value)};
   const bitcask::RecordLocation& place = found.location;
-  std::vector<std::byte> bytes = bytes_at(disk, place);
+  std::vector<std::byte> bytes = disk.bytes_at(place);
   const auto record =
       bitcask::decode_record(bytes, bitcask::place_mask(place.segment, place.offset));
   if (!record || as_text(record->key) != key) return std::nullopt;
@@ -92,7 +86,7 @@ std::vector<std::byte> FullNode::command_at(const Disk& disk, LogIndex index) co
   const u32 size = raft()->log().entry(index).size;
   bitcask::RecordLocation place = store.record_location(index, 0, size);
   place.length = size;  // A location rounds its length up.
-  std::vector<std::byte> bytes = bytes_at(disk, place);
+  std::vector<std::byte> bytes = disk.bytes_at(place);
   bitcask::mask_payload(bytes, place.segment, place.offset);
   return bytes;
 }

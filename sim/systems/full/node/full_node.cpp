@@ -11,13 +11,11 @@ void FullNode::walk(state::Visitor& visitor) const { state::walk_node(visitor, n
 
 void FullNode::on_events(World& /*world*/, Host& host, std::span<const node::Event> events) {
   for (const node::Event& event : events) {
-    const auto* own = std::get_if<node::NodeEvent>(&event);
-    if (own == nullptr) continue;
     // A node that waits with a reused directory counts as new: it will start in a term of which it
     // has not heard.
-    const bool waits = std::holds_alternative<node::Waiting>(*own);
+    const bool waits = event_if<node::Waiting>(event) != nullptr;
     if (waits && node_.directories().is_reused()) host.forgot = true;
-    if (std::holds_alternative<node::Started>(*own)) host.note_start();
+    if (event_if<node::Started>(event) != nullptr) host.note_start();
   }
 }
 

@@ -15,7 +15,7 @@
 namespace snowflk::sim {
 namespace {
 
-/// The nodes that the journal shows, ascending. Members may have come since the founders.
+/// The nodes that the journal shows, ascending. Members may have joined later.
 std::vector<NodeId> nodes_in(const journal::Recording& journal) {
   const node::Options& options = journal.head().options;
   std::set<NodeId> nodes{options.voters.begin(), options.voters.end()};
@@ -188,12 +188,10 @@ bool JournalReplay::operator()(World& world, const Pending& pending, StepRecord&
   Host& at = world.host(record.node);
   if (at.node->phase() == node::Phase::stopped) return false;
   if (step.before != journal::short_digest(repeated_)) {
-    world.report(
-        Violation{.property = "journal",
-                  .kind = ViolationKind::safety,
-                  .sentence = fmt::format(
-                      "at or before input {}, the effects of node {} differ from the recorded ones",
-                      pending.argument, at.id.value)});
+    world.report(violation_of(
+        "journal",
+        fmt::format("at or before input {}, the effects of node {} differ from the recorded ones",
+                    pending.argument, at.id.value)));
   }
   record.what = happening_of(step.input);
   if (std::holds_alternative<node::Booted>(step.input)) {

@@ -30,9 +30,9 @@ bool may_flush(const History& history) {
   });
 }
 
-/// What the connections of a trial share.
+/// What the connections of a probe share.
 struct Counting {
-  WatchedWorld trial;
+  WatchedWorld probe;
   std::set<i64> counts{};  // that a transaction has written
   u64 writers = 0;         // the transactions that may have written
   std::string flaw{};
@@ -42,8 +42,8 @@ class CountingConnection {
  public:
   CountingConnection(Counting& shared, NodeId node) : shared_(shared), node_(node) {}
 
-  void go_on() {
-    const History& history = shared_.trial.world().history();
+  void advance() {
+    const History& history = shared_.probe.world().history();
     while (!in_core_.empty()) {
       const Operation& operation = history.operation(in_core_.front().second);
       if (operation.outcome == Outcome::pending) break;
@@ -58,7 +58,7 @@ class CountingConnection {
       if (!last.empty() && !multi_.queues(spec) && !kv::may_follow(last, last != "exec", spec)) {
         return;
       }
-      carry_out(spec, pipeline_.front());
+      execute(spec, pipeline_.front());
     }
   }
 
@@ -81,7 +81,7 @@ class CountingConnection {
     pipeline_ = {{"watch", kCountedKey}, {"get", kCountedKey}};
   }
 
-  void carry_out(const kv::CommandSpec& spec, const Words& words) {
+  void execute(const kv::CommandSpec& spec, const Words& words) {
     std::vector<Bytes> args;
     for (const std::string& word : words) args.push_back(as_bytes(word));
     std::vector<std::byte> command;
@@ -102,7 +102,7 @@ class CountingConnection {
       shared_.writers += 1;
       send(spec, exec_words_, command);
     } else if (spec.name == "wait") {
-      judge_wait();
+      check_wait();
     } else {
       const bool is_valid = kv::encode_command(args, command).has_value();
       SNOWFLK_ASSERT(is_valid);
@@ -120,7 +120,7 @@ class CountingConnection {
     if (meant != command) {
       fail(fmt::format("sends other bytes for {} than its client meant", spec.name));
     }
-    sent_ = shared_.trial.controls().propose(node_, views, seconds(1), sent_);
+    sent_ = shared_.probe.controls().propose(node_, views, seconds(1), sent_);
     in_core_.emplace_back(spec.name, *sent_);
   }
 
@@ -136,7 +136,7 @@ class CountingConnection {
       seen_ = reply.starts_with('$') ? std::optional{last_number(reply)} : std::nullopt;
       if (seen_ && *seen_ < written_) fail("does not read its own write");
     } else if (reply.starts_with("*1")) {
-      shared_.trial.judged().note("connection_order");
+      shared_.probe.checked().note("connection_order");
       written_ = tried_;
       if (!shared_.counts.insert(written_).second) fail("overwrites an update in spite of WATCH");
     } else if (reply.ends_with("-1\r\n")) {
@@ -145,8 +145,8 @@ class CountingConnection {
     }
   }
 
-  void judge_wait() {
-    const World& world = shared_.trial.world();
+  void check_wait() {
+    const World& world = shared_.probe.world();
     const raft::Raft* raft = world.is_up(node_) ? world.host(node_).node->raft() : nullptr;
     if (raft == nullptr || raft->configuration_index() != LogIndex{}) return;
     const LogIndex index = raft->commit_index();
@@ -187,28 +187,27 @@ class CountingConnection {
 
 }  // namespace
 
-Finding judge_connections(const World& world, Checks& checks) {
+Finding check_connections(const World& world, Checks& checks) {
   constexpr u64 kEventsMax = 1'000;
   constexpr Duration kLengthMax = seconds(3600);
   constexpr std::size_t kConnections = 4;
   if (may_flush(world.history())) {
-    return checks.judged().skip("connection_order", SkipReason::other_faults);
+    return checks.checked().skip("connection_order", SkipReason::other_faults);
   }
-  Counting shared{.trial = {world, checks}};
-  shared.trial.end_workload();
+  Counting shared{.probe = {world, checks}};
+  shared.probe.end_workload();
   const std::vector<NodeId> members = world.member_ids();
   std::deque<CountingConnection> connections;
   for (std::size_t at = 0; at < kConnections; ++at) {
     connections.emplace_back(shared, members[at % members.size()]);
   }
   for (u64 events = 0; events < kEventsMax && shared.flaw.empty(); ++events) {
-    for (CountingConnection& connection : connections) connection.go_on();
-    if (!shared.trial.step(world.now() + kLengthMax)) break;
+    for (CountingConnection& connection : connections) connection.advance();
+    if (!shared.probe.step(world.now() + kLengthMax)) break;
   }
-  checks.judged().skip("connection_order", SkipReason::no_answer);
-  if (shared.flaw.empty()) return shared.trial.violation();
-  return Violation{
-      .property = "connection_order", .kind = ViolationKind::safety, .sentence = shared.flaw};
+  checks.checked().skip("connection_order", SkipReason::no_answer);
+  if (shared.flaw.empty()) return shared.probe.violation();
+  return violation_of("connection_order", shared.flaw);
 }
 
 }  // namespace snowflk::sim

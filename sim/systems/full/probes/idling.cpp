@@ -15,52 +15,52 @@ constexpr i64 kIdleHeartbeats = 20;
 
 /// How many operations its disk has done. Reads count too, unless there is a scrub, or they
 /// are for a comparison of the members' states.
-u64 disk_work(const RestTrial& trial, NodeId node) {
-  const World& world = trial.world();
-  const bool scrubs = trial.options().repairs && trial.options().scrub_interval != Duration{0};
-  const u64 reads = trial.disk(node).reads - full_node(world, node).comparison().hash().reads();
-  return trial.disk(node).writes + trial.disk(node).syncs + (scrubs ? 0 : reads);
+u64 disk_work(const QuiescentProbe& probe, NodeId node) {
+  const World& world = probe.world();
+  const bool scrubs = probe.options().repairs && probe.options().scrub_interval != Duration{0};
+  const u64 reads = probe.disk(node).reads - full_node(world, node).comparison().hash().reads();
+  return probe.disk(node).writes + probe.disk(node).syncs + (scrubs ? 0 : reads);
 }
 
 /// Late messages may still arrive, and are answered. False: one of them was a write or a
-/// TimeoutNow, and the trial must be repeated.
-bool idles(RestTrial& trial, bool expects_write) {
-  const World& world = trial.world();
+/// TimeoutNow, and the probe must be repeated.
+bool idles(QuiescentProbe& probe, bool expects_write) {
+  const World& world = probe.world();
   const NodeId leader = world.leader();
   const LogIndex last = full_node(world, world.member_ids().front()).store().last_index();
   const u64 sent = world.links().network().counters().sent;
   std::vector<u64> work;
-  for (const NodeId node : world.member_ids()) work.push_back(disk_work(trial, node));
-  const u64 timeouts_now = trial.timeouts_now();
-  trial.run_for(trial.heartbeat() * kIdleHeartbeats);
-  if (expects_write && trial.timeouts_now() != timeouts_now) {
-    trial.run_for(trial.options().election_timeout_max * 2 + kSettling);
+  for (const NodeId node : world.member_ids()) work.push_back(disk_work(probe, node));
+  const u64 timeouts_now = probe.timeouts_now();
+  probe.run_for(probe.heartbeat() * kIdleHeartbeats);
+  if (expects_write && probe.timeouts_now() != timeouts_now) {
+    probe.run_for(probe.options().election_timeout_max * 2 + kSettling);
     return false;
   }
-  trial.expect(world.leader() == leader,
+  probe.expect(world.leader() == leader,
                fmt::format("n{} lost its leadership to n{}", leader.value, world.leader().value));
   if (expects_write && full_node(world, world.member_ids().front()).store().last_index() != last) {
-    trial.run_for(trial.heartbeat() * 2 + kSettling);
+    probe.run_for(probe.heartbeat() * 2 + kSettling);
     return false;
   }
   for (const NodeId node : world.member_ids()) {
-    const u64 done = disk_work(trial, node) - work[world.members().position(node)];
-    trial.expect(done == 0, fmt::format("the disk of n{} did {} operations", node.value, done));
+    const u64 done = disk_work(probe, node) - work[world.members().position(node)];
+    probe.expect(done == 0, fmt::format("the disk of n{} did {} operations", node.value, done));
   }
   const u64 messages = world.links().network().counters().sent - sent;
-  const u64 each = trial.options().leases ? 4 : 2;
+  const u64 each = probe.options().leases ? 4 : 2;
   // Late messages of former members may also reach a cluster of one.
   const u64 peers = std::max<u64>(world.member_ids().size(), std::min(world.size(), 2U)) - 1;
   const u64 needed = static_cast<u64>(kIdleHeartbeats) * each * peers;
-  trial.expect(messages <= needed * 2,
+  probe.expect(messages <= needed * 2,
                fmt::format("the nodes sent {} messages, and heartbeats need {}", messages, needed));
   return true;
 }
 
 }  // namespace
 
-void idles_cheaply(RestTrial& trial) {
-  if (!idles(trial, true)) idles(trial, false);
+void idles_cheaply(QuiescentProbe& probe) {
+  if (!idles(probe, true)) idles(probe, false);
 }
 
 }  // namespace snowflk::sim

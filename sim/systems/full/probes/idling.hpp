@@ -1,10 +1,10 @@
 // An idle cluster keeps its leader, leaves its disks alone, and sends little more than heartbeats.
 #pragma once
 
-#include "sim/systems/full/probes/rest_trial.hpp"
+#include "sim/systems/full/probes/quiescent_probe.hpp"
 
 namespace snowflk::sim {
 
-void idles_cheaply(RestTrial& trial);
+void idles_cheaply(QuiescentProbe& probe);
 
 }  // namespace snowflk::sim

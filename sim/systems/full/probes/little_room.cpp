@@ -16,7 +16,7 @@ namespace snowflk::sim {
 namespace {
 
 /// Free space, in halves of the size of a reserve.
-constexpr u64 kAmpleRoom = 1'000;
+constexpr u64 kAmpleSpace = 1'000;
 
 /// The size of the node's reserve; 0: it has none.
 u64 reserve_of(const node::Node& node) {
@@ -36,15 +36,15 @@ u64 last_compacted(const node::Node& node) {
   return last;
 }
 
-class RoomTrial {
+class FullDiskProbe {
  public:
-  /// Each disk has room for so many halves of its reserve.
-  RoomTrial(const WatchedWorld& trial, u64 halves) : trial_(trial) {
+  /// Each disk has space for so many halves of its reserve.
+  FullDiskProbe(const WatchedWorld& probe, u64 halves) : probe_(probe) {
     for (const NodeId id : world_.member_ids()) {
       reserve_ = std::min(reserve_, reserve_of(full_node(world_, id)));
     }
     for (const NodeId id : world_.member_ids()) {
-      trial_.controls().leave_room(id, reserve_ * halves / 2);
+      probe_.controls().leave_room(id, reserve_ * halves / 2);
     }
   }
 
@@ -66,15 +66,15 @@ class RoomTrial {
     write(2 * (reserve + world_.options().node.segment_bytes) +
           full_node(world_, behind).file_bytes() / 4);
     run_for(milliseconds(200));
-    trial_.controls().leave_room(behind, 0);
+    probe_.controls().leave_room(behind, 0);
     write(2 * reserve);
     deletion.erase(deletion.begin() + 1, deletion.begin() + 1 + staying);
     if (!ask(deletion, seconds(1))) return broken("one full follower has stopped a deletion");
     const LogIndex deleted = full_node(world_, world_.leader()).applied_index();
     for (int waited = 0; waited < 30; ++waited) {
-      if (full_node(world_, behind).applied_index() >= deleted) return trial_.violation();
+      if (full_node(world_, behind).applied_index() >= deleted) return probe_.violation();
       for (const NodeId id : world_.member_ids()) {
-        trial_.controls().give(id, ScriptedInput::compact);
+        probe_.controls().give(id, ScriptedInput::compact);
       }
       run_for(world_.options().node.election_timeout_max * 3);
     }
@@ -89,7 +89,7 @@ class RoomTrial {
       if (seen % 4 == 0 && seen <= 1024) call.emplace_back(as_text(key));
     });
     ask(call, seconds(1));
-    for (const NodeId id : world_.member_ids()) trial_.controls().give(id, ScriptedInput::compact);
+    for (const NodeId id : world_.member_ids()) probe_.controls().give(id, ScriptedInput::compact);
     // A segment that leaves the log after the compaction need not be merged.
     std::map<NodeId, u64> last_segment;
     const auto all_are_done = [&] {
@@ -105,32 +105,30 @@ class RoomTrial {
     };
     const VirtualTime earliest = world_.now() + seconds(2);
     // Small bounds make many merges of one.
-    trial_.wait(seconds(22), [&] { return all_are_done() && world_.now() >= earliest; });
+    probe_.wait(seconds(22), [&] { return all_are_done() && world_.now() >= earliest; });
     for (const NodeId id : world_.member_ids()) {
       if (has_cheap_merge(full_node(world_, id), last_segment[id])) {
         return broken(fmt::format("n{} left out a merge for which it had room", id.value));
       }
     }
-    return trial_.violation();
+    return probe_.violation();
   }
 
-  /// Sends deletions that free nothing, until their entries take more room than the reserve.
+  /// Sends deletions that free nothing, until their entries take more space than the reserve.
   Finding deletes() {
     const std::vector<std::string> call{"DEL", std::string(3'000, '-')};
     for (u64 sent = 0; sent < 2 * reserve_; sent += call.back().size()) ask(call, microseconds(10));
     run_for(world_.options().node.request_timeout + seconds(2));
     for (int tried = 0; tried < 10; ++tried) {
-      if (ask({"DEL", "rest"}, seconds(1))) return trial_.violation();
+      if (ask({"DEL", "rest"}, seconds(1))) return probe_.violation();
     }
     return broken("deletions have stopped the cluster");
   }
 
  private:
   [[nodiscard]] Violation broken(std::string_view what) const {
-    if (trial_.violation()) return *trial_.violation();
-    return {.property = "little_room",
-            .kind = ViolationKind::liveness,
-            .sentence = fmt::format("on nearly full disks, {}", what)};
+    if (probe_.violation()) return *probe_.violation();
+    return violation_of("little_room", fmt::format("on nearly full disks, {}", what));
   }
 
   /// Whether a small copy would give back a third of a file.
@@ -148,27 +146,27 @@ class RoomTrial {
     });
   }
 
-  void run_for(Duration span) { trial_.run_for(span); }
+  void run_for(Duration span) { probe_.run_for(span); }
 
   /// Whether the command has succeeded after `span`.
   bool ask(const std::vector<std::string>& call, Duration span) {
     const std::vector<std::string_view> words{call.begin(), call.end()};
     const NodeId to = world_.leader().nobody() ? world_.member_ids().front() : world_.leader();
     const OperationId asked =
-        trial_.controls().propose(to, words, world_.options().node.request_timeout);
+        probe_.controls().propose(to, words, world_.options().node.request_timeout);
     run_for(span);
     return world_.history().operation(asked).outcome == Outcome::ok;
   }
 
-  WatchedWorld trial_;
-  const World& world_ = trial_.world();
+  WatchedWorld probe_;
+  const World& world_ = probe_.world();
   u64 reserve_ = UINT64_MAX;  // the smallest one
 };
 
 }  // namespace
 
-Finding judge_little_room(const WatchedWorld& trial) {
-  const World& world = trial.world();
+Finding check_little_room(const WatchedWorld& probe) {
+  const World& world = probe.world();
   const DiskOptions& disk = world.options().disk;
   const bool were_small = disk.capacity_bytes != 0 || disk.weak_capacity_bytes != 0;
   if (!were_small || world.leader().nobody()) return std::nullopt;
@@ -176,19 +174,19 @@ Finding judge_little_room(const WatchedWorld& trial) {
     return full_node(world, id).can_compact() && reserve_of(full_node(world, id)) != 0 &&
            world.host(id).disk.damages().empty();
   });
-  if (!all_are_fit) return trial.judged().skip("little_room", SkipReason::damaged_disk);
-  trial.judged().note("little_room");
-  if (Finding finding = RoomTrial{trial, 1}.merges()) return finding;
-  if (Finding finding = RoomTrial{trial, 0}.deletes()) return finding;
+  if (!all_are_fit) return probe.checked().skip("little_room", SkipReason::damaged_disk);
+  probe.checked().note("little_room");
+  if (Finding finding = FullDiskProbe{probe, 1}.merges()) return finding;
+  if (Finding finding = FullDiskProbe{probe, 0}.deletes()) return finding;
   const node::Node& leader = full_node(world, world.leader());
   const bool can_drop =
       world.members().can_spare(world.membership().after(world.leader())) &&
       world.member_ids().size() >= 3 && world.options().node.repairs &&
       leader.versions().in_use(leader.applied_index()) >= wire::kSinceOf<wire::Behind>;
-  // The trial does not wait for its writes, so a small bound would refuse most of them.
+  // The probe does not wait for its writes, so a small bound would refuse most of them.
   const bool takes_all =
       world.options().node.uncommitted_bytes_max == kUsualBounds.uncommitted_bytes_max;
-  return can_drop && takes_all ? RoomTrial{trial, kAmpleRoom}.strands() : std::nullopt;
+  return can_drop && takes_all ? FullDiskProbe{probe, kAmpleSpace}.strands() : std::nullopt;
 }
 
 }  // namespace snowflk::sim

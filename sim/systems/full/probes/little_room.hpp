@@ -7,7 +7,7 @@ namespace snowflk::sim {
 
 /// Tries a merge, many deletions and a full follower on copies of `world`, if its disks were small
 /// during the run.
-/// REQUIRES: the cluster is at rest.
-Finding judge_little_room(const WatchedWorld& trial);
+/// REQUIRES: the cluster is quiescent.
+Finding check_little_room(const WatchedWorld& probe);
 
 }  // namespace snowflk::sim

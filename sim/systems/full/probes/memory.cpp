@@ -61,21 +61,19 @@ Size allowance(std::string_view path, const Size& has, const World& world, NodeI
 
 }  // namespace
 
-Finding judge_memory(const World& world) {
+Finding check_memory(const World& world) {
   for (const NodeId id : world.member_ids()) {
     if (full_node(world, id).raft() == nullptr) continue;
     for (const auto& [path, size] : state::sizes_of(full_node(world, id))) {
       const Size most = allowance(path, size, world, id);
       const bool of_numbers = size.numbers > most.numbers;
       if (!of_numbers && size.buffers <= most.buffers) continue;
-      return Violation{
-          .property = "memory",
-          .kind = ViolationKind::liveness,
-          .sentence = fmt::format("at rest, {} of n{} keeps {} bytes of {}, and may keep {}", path,
-                                  id.value, of_numbers ? size.numbers : size.buffers,
-                                  of_numbers ? "numbers" : "buffers",
-                                  of_numbers ? most.numbers : most.buffers),
-          .rule = path};
+      return violation_of(
+          "memory",
+          fmt::format("at rest, {} of n{} keeps {} bytes of {}, and may keep {}", path, id.value,
+                      of_numbers ? size.numbers : size.buffers, of_numbers ? "numbers" : "buffers",
+                      of_numbers ? most.numbers : most.buffers),
+          path);
     }
   }
   return std::nullopt;

@@ -1,4 +1,4 @@
-// Checks that the memory of a node at rest is bounded.
+// Checks that the memory of an idle node is bounded.
 //
 // The measure is the simulator's own: it walks the whole state of the node. So each part is
 // measured from the day on which it exists, and a part that no rule names must stay small.
@@ -10,7 +10,7 @@ namespace snowflk::sim {
 
 class World;
 
-/// REQUIRES: the cluster is at rest.
-Finding judge_memory(const World& world);
+/// REQUIRES: the cluster is quiescent.
+Finding check_memory(const World& world);
 
 }  // namespace snowflk::sim

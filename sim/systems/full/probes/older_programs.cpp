@@ -8,13 +8,13 @@
 
 namespace snowflk::sim {
 
-void keeps_older_programs_out(RestTrial& trial) {
-  const World& world = trial.world();
+void keeps_older_programs_out(QuiescentProbe& probe) {
+  const World& world = probe.world();
   for (const NodeId node : world.member_ids()) {
     const Host& host = world.host(node);
     const u16 version = full_node(host).versions().begun_by(host.node->applied_index()).second;
     if (version == 0 || !host.disk.damages().empty()) continue;
-    trial.expect(is_too_new_for(host, static_cast<u16>(version - 1)),
+    probe.expect(is_too_new_for(host, static_cast<u16>(version - 1)),
                  fmt::format("an earlier version would open the directory of n{}", node.value));
   }
 }

@@ -51,8 +51,7 @@ std::optional<Target> in_value(const World& world, NodeId id, Prng& prng) {
   if (places.empty()) return std::nullopt;
   const bitcask::RecordLocation place = places[prng.below(places.size())];
   const bitcask::FileId file = bitcask::data_file(place.segment);
-  std::vector<std::byte> bytes(place.length);
-  bytes.resize(world.host(id).disk.peek(file, place.offset, bytes));
+  std::vector<std::byte> bytes = world.host(id).disk.bytes_at(place);
   const auto record = store.check_record(place, bytes);
   if (!record || record->value.empty() || record->key.empty()) return std::nullopt;
   const auto within = static_cast<u64>(record->value.data() - bytes.data());
@@ -60,8 +59,8 @@ std::optional<Target> in_value(const World& world, NodeId id, Prng& prng) {
                 std::string{as_text(record->key)}};
 }
 
-Finding judge(WatchedWorld trial, NodeId id, const Target& target) {
-  const World& world = trial.world();
+Finding check(WatchedWorld probe, NodeId id, const Target& target) {
+  const World& world = probe.world();
   const auto stored = [&] {
     std::byte byte{};
     return world.host(id).disk.peek(target.file, target.offset, {&byte, 1}) == 1
@@ -70,49 +69,48 @@ Finding judge(WatchedWorld trial, NodeId id, const Target& target) {
   };
   const auto runs = [&] { return world.is_up(id) && full_node(world, id).raft() != nullptr; };
   const auto right = stored();
-  trial.controls().crash(id, CrashKind::process);
-  trial.wait(seconds(1), [&] { return !world.is_up(id); });
-  if (!trial.controls().rot_byte(id, target.file, target.offset)) return std::nullopt;
-  trial.controls().restart(id);
-  trial.wait(kRepairMax, [&] { return trial.found_damage() || runs(); });
-  if (!target.key.empty() && !trial.found_damage()) {
+  probe.controls().crash(id, CrashKind::process);
+  probe.wait(seconds(1), [&] { return !world.is_up(id); });
+  if (!probe.controls().rot_byte(id, target.file, target.offset)) return std::nullopt;
+  probe.controls().restart(id);
+  probe.wait(kRepairMax, [&] { return probe.found_damage() || runs(); });
+  if (!target.key.empty() && !probe.found_damage()) {
     const std::vector<std::string_view> read{"GET", target.key};
-    trial.controls().propose(id, read, kRepairMax);
-    trial.wait(seconds(1), [&] { return trial.found_damage(); });
+    probe.controls().propose(id, read, kRepairMax);
+    probe.wait(seconds(1), [&] { return probe.found_damage(); });
   }
-  if (!trial.found_damage()) return trial.violation();  // The node did not need that byte.
-  trial.judged().note("repair_in_place");
+  if (!probe.found_damage()) return probe.violation();  // The node did not need that byte.
+  probe.checked().note("repair_in_place");
   const bool is_repaired =
-      trial.wait(kRepairMax, [&] { return stored() == right; }) && trial.wait(kRepairMax, runs);
-  if (is_repaired || trial.violation()) return trial.violation();
-  return Violation{
-      .property = "repair_in_place",
-      .kind = ViolationKind::liveness,
-      .sentence = fmt::format("n{} does not repair a flipped bit of {} at byte {} of {}, though "
-                              "its peers have a copy",
-                              id.value, target.key.empty() ? "an entry" : "a value", target.offset,
-                              file_name(target.file))};
+      probe.wait(kRepairMax, [&] { return stored() == right; }) && probe.wait(kRepairMax, runs);
+  if (is_repaired || probe.violation()) return probe.violation();
+  return violation_of(
+      "repair_in_place",
+      fmt::format("n{} does not repair a flipped bit of {} at byte {} of {}, though "
+                  "its peers have a copy",
+                  id.value, target.key.empty() ? "an entry" : "a value", target.offset,
+                  file_name(target.file)));
 }
 
 }  // namespace
 
-Finding judge_repair_in_place(const WatchedWorld& trial) {
-  const World& world = trial.world();
+Finding check_repair_in_place(const WatchedWorld& probe) {
+  const World& world = probe.world();
   const bool all_are_fit = std::ranges::all_of(world.member_ids(), [&](NodeId id) {
     const node::Node& node = full_node(world, id);
     return node.options().repairs && !node.is_full() && world.host(id).disk.damages().empty();
   });
-  if (!all_are_fit) return trial.judged().skip("repair_in_place", SkipReason::damaged_disk);
-  if (any_has_diverged(world)) return trial.judged().skip("repair_in_place", SkipReason::tampered);
+  if (!all_are_fit) return probe.checked().skip("repair_in_place", SkipReason::damaged_disk);
+  if (any_has_diverged(world)) return probe.checked().skip("repair_in_place", SkipReason::tampered);
   // The seed chooses one byte of a follower, because a repair costs two starts.
   Prng prng{world.options().seed, 0, 0};
   const NodeId id = world.membership().after(world.leader());
   if (world.member_ids().size() < 3 || !world.members().can_spare(id)) {
-    return trial.judged().skip("repair_in_place", SkipReason::too_few_members);
+    return probe.checked().skip("repair_in_place", SkipReason::too_few_members);
   }
   auto target = prng.chance({1, 2}) ? in_value(world, id, prng) : std::nullopt;
   if (!target) target = in_entry(world, id, prng);
-  return target ? judge(trial, id, *target) : std::nullopt;
+  return target ? check(probe, id, *target) : std::nullopt;
 }
 
 }  // namespace snowflk::sim

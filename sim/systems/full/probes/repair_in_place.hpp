@@ -6,7 +6,7 @@
 
 namespace snowflk::sim {
 
-/// REQUIRES: the cluster is at rest.
-Finding judge_repair_in_place(const WatchedWorld& trial);
+/// REQUIRES: the cluster is quiescent.
+Finding check_repair_in_place(const WatchedWorld& probe);
 
 }  // namespace snowflk::sim

@@ -12,46 +12,46 @@
 namespace snowflk::sim {
 namespace {
 
-constexpr u64 kOperationsPerWriteMax = 6;  // writes, and as many syncs: its batch and a witness,
-                                           // or these and a new segment
+constexpr u64 kOperationsPerWriteMax = 6;  // writes, and as many syncs: its batch and a sync
+                                           // marker, or these and a new segment
 constexpr u64 kWithSnapshotMax = 30;       // syncs, if it also leads to a snapshot and a merge
 constexpr u64 kPerSnapshotMax = 20;        // syncs for each of several snapshots in a row,
 constexpr u64 kWithMergesMax = 120;        // and for all of them
-constexpr std::array<std::string_view, 2> kRestRead{"GET", "rest"};
+constexpr std::array<std::string_view, 2> kProbeRead{"GET", "rest"};
 
-bool all_have_applied(const RestTrial& trial) {
-  const World& world = trial.world();
+bool all_have_applied(const QuiescentProbe& probe) {
+  const World& world = probe.world();
   const LogIndex last = full_node(world, world.member_ids().front()).store().last_index();
   return std::ranges::all_of(world.member_ids(), [&](NodeId node) {
     return full_node(world, node).applied_index() >= last;
   });
 }
 
-void reads_once(RestTrial& trial, NodeId asked) {
-  trial.expect(trial.ask(asked, kRestRead),
+void reads_once(QuiescentProbe& probe, NodeId asked) {
+  probe.expect(probe.ask(asked, kProbeRead),
                fmt::format("n{} did not answer a read within {}", asked.value, print(kAnswerMax)));
 }
 
-void writes_once(RestTrial& trial, NodeId asked) {
-  const World& world = trial.world();
+void writes_once(QuiescentProbe& probe, NodeId asked) {
+  const World& world = probe.world();
   std::vector<DiskCounters> before;
   std::vector<u64> snapshots;
   for (const NodeId node : world.member_ids()) {
-    before.push_back(trial.disk(node));
+    before.push_back(probe.disk(node));
     snapshots.push_back(full_node(world, node).store().snapshots());
   }
-  trial.expect(trial.ask(asked, kRestWrite),
+  probe.expect(probe.ask(asked, kProbeWrite),
                fmt::format("n{} did not answer a write within {}", asked.value, print(kAnswerMax)));
-  reads_once(trial, world.membership().after(asked));  // Another node has not applied it yet.
-  const Duration timeout = trial.heartbeat() * 2 + kAnswerMax;
-  trial.expect(trial.wait(timeout, [&] { return all_have_applied(trial); }),
+  reads_once(probe, world.membership().after(asked));  // Another node has not applied it yet.
+  const Duration timeout = probe.heartbeat() * 2 + kAnswerMax;
+  probe.expect(probe.wait(timeout, [&] { return all_have_applied(probe); }),
                fmt::format("not all nodes applied a write within {}", print(timeout)));
-  trial.run_for(kSettling);
+  probe.run_for(kSettling);
   for (const NodeId node : world.member_ids()) {
     const DiskCounters& old = before[world.members().position(node)];
-    const u64 writes = trial.disk(node).writes - old.writes;
-    const u64 syncs = trial.disk(node).syncs - old.syncs;
-    trial.expect(
+    const u64 writes = probe.disk(node).writes - old.writes;
+    const u64 syncs = probe.disk(node).syncs - old.syncs;
+    probe.expect(
         full_node(world, node).store().is_quiet(),
         fmt::format("the last batch of n{} has no witness after {}", node.value, print(kSettling)));
     // A snapshot writes as much as has changed since the one before. Each may lead to a merge,
@@ -59,21 +59,21 @@ void writes_once(RestTrial& trial, NodeId asked) {
     const u64 taken =
         full_node(world, node).store().snapshots() - snapshots[world.members().position(node)];
     const u64 allowed = std::clamp(kPerSnapshotMax * taken, kWithSnapshotMax, kWithMergesMax);
-    const u64 log_end = trial.options().records_log_end ? 1 : 0;
-    const bool few = trial.options().compacts
+    const u64 log_end = probe.options().records_log_end ? 1 : 0;
+    const bool few = probe.options().compacts
                          ? syncs <= allowed + log_end
                          : std::max(writes, syncs) <= kOperationsPerWriteMax + log_end;
-    trial.expect(few, fmt::format("n{} needed {} writes and {} syncs of its disk for one SET",
+    probe.expect(few, fmt::format("n{} needed {} writes and {} syncs of its disk for one SET",
                                   node.value, writes, syncs));
   }
 }
 
 }  // namespace
 
-void answers_cheaply(RestTrial& trial) {
-  for (const NodeId node : trial.world().member_ids()) {
-    writes_once(trial, node);
-    reads_once(trial, node);
+void answers_cheaply(QuiescentProbe& probe) {
+  for (const NodeId node : probe.world().member_ids()) {
+    writes_once(probe, node);
+    reads_once(probe, node);
   }
 }
 

@@ -1,10 +1,10 @@
 // Each member answers one write and one read at once, and the write takes few disk operations.
 #pragma once
 
-#include "sim/systems/full/probes/rest_trial.hpp"
+#include "sim/systems/full/probes/quiescent_probe.hpp"
 
 namespace snowflk::sim {
 
-void answers_cheaply(RestTrial& trial);
+void answers_cheaply(QuiescentProbe& probe);
 
 }  // namespace snowflk::sim

@@ -9,11 +9,6 @@
 namespace snowflk::sim {
 namespace {
 
-Violation knows_otherwise(std::string sentence) {
-  return {
-      .property = "same_knowledge", .kind = ViolationKind::safety, .sentence = std::move(sentence)};
-}
-
 Finding compare_with_first(const World& world, NodeId id) {
   const NodeId first_id = world.members().ids().front();
   const node::Node& first = full_node(world, first_id);
@@ -24,30 +19,31 @@ Finding compare_with_first(const World& world, NodeId id) {
   const auto difference =
       state::first_difference(state::shared_knowledge(first), state::shared_knowledge(other));
   if (!difference) return std::nullopt;
-  return knows_otherwise(fmt::format("at rest, {} is {} on n{}, but {} on n{}", difference->part,
-                                     difference->a, first_id.value, difference->b, id.value));
+  return violation_of("same_knowledge",
+                      fmt::format("at rest, {} is {} on n{}, but {} on n{}", difference->part,
+                                  difference->a, first_id.value, difference->b, id.value));
 }
 
 }  // namespace
 
-Finding judge_restart(const WatchedWorld& trial) {
-  const World& world = trial.world();
+Finding check_restart(const WatchedWorld& probe) {
+  const World& world = probe.world();
   for (const NodeId id : world.member_ids()) {
     if (Finding finding = compare_with_first(world, id)) return finding;
   }
   // The seed chooses the node, because a start costs as much as the node has stored.
   const NodeId id = world.members().ids()[world.options().seed % world.members().ids().size()];
   if (!world.host(id).disk.damages().empty()) {
-    return trial.judged().skip("same_knowledge", SkipReason::damaged_disk);
+    return probe.checked().skip("same_knowledge", SkipReason::damaged_disk);
   }
-  if (any_has_diverged(world)) return trial.judged().skip("same_knowledge", SkipReason::tampered);
-  trial.judged().note("same_knowledge");
+  if (any_has_diverged(world)) return probe.checked().skip("same_knowledge", SkipReason::tampered);
+  probe.checked().note("same_knowledge");
   const std::string before = state::own_knowledge(full_node(world, id));
   const std::string shared_before = state::shared_knowledge(full_node(world, id));
   const LogIndex applied = full_node(world, id).applied_index();
 
   // The others do not hear of the restart, so they cannot teach the node what it has lost.
-  WatchedWorld alone = trial;
+  WatchedWorld alone = probe;
   alone.controls().isolate(id);
   alone.controls().crash(id, CrashKind::machine);
   alone.wait(seconds(1), [&] { return !alone.world().is_up(id); });
@@ -62,10 +58,12 @@ Finding judge_restart(const WatchedWorld& trial) {
   alone.look();
   if (alone.violation()) return alone.violation();
   if (!is_back) {
-    return knows_otherwise(fmt::format("n{} does not start after a power cut at rest", id.value));
+    return violation_of("same_knowledge",
+                        fmt::format("n{} does not start after a power cut at rest", id.value));
   }
   if (const LogIndex snapshot = full_node(world, id).store().snapshot(); started_from != snapshot) {
-    return knows_otherwise(
+    return violation_of(
+        "same_knowledge",
         fmt::format("n{} had a snapshot up to entry {} at rest, but starts from entry {}", id.value,
                     snapshot.value, started_from.value_or(LogIndex{}).value));
   }
@@ -75,8 +73,9 @@ Finding judge_restart(const WatchedWorld& trial) {
     difference = state::first_difference(shared_before, state::shared_knowledge(node));
   }
   if (!difference) return std::nullopt;
-  return knows_otherwise(fmt::format("{} of n{} was {} at rest, and is {} after a power cut",
-                                     difference->part, id.value, difference->a, difference->b));
+  return violation_of("same_knowledge",
+                      fmt::format("{} of n{} was {} at rest, and is {} after a power cut",
+                                  difference->part, id.value, difference->a, difference->b));
 }
 
 }  // namespace snowflk::sim

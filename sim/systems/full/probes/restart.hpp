@@ -6,7 +6,7 @@
 
 namespace snowflk::sim {
 
-/// REQUIRES: the cluster is at rest.
-Finding judge_restart(const WatchedWorld& trial);
+/// REQUIRES: the cluster is quiescent.
+Finding check_restart(const WatchedWorld& probe);
 
 }  // namespace snowflk::sim

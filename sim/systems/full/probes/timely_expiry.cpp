@@ -13,38 +13,38 @@
 namespace snowflk::sim {
 namespace {
 
-std::string reply_at(WatchedWorld& trial, NodeId node, const std::vector<std::string_view>& words) {
-  return reply_text(trial.reply_to(node, words));
+std::string reply_at(WatchedWorld& probe, NodeId node, const std::vector<std::string_view>& words) {
+  return reply_text(probe.reply_to(node, words));
 }
 
 /// A key gets a span, and all nodes restart after a quiet time.
-std::string flaw_of_restart(WatchedWorld trial) {
-  const World& world = trial.world();
+std::string flaw_of_restart(WatchedWorld probe) {
+  const World& world = probe.world();
   const NodeId node = world.member_ids().back();
-  if (reply_at(trial, node, {"SET", "lasting", "1", "PX", "60000"}) != "OK") return "";
-  trial.run_for(milliseconds(2500));
-  for (const NodeId id : world.member_ids()) trial.controls().crash(id, CrashKind::process);
-  trial.run_for(seconds(2));
-  for (const NodeId id : world.member_ids()) trial.controls().restart(id);
+  if (reply_at(probe, node, {"SET", "lasting", "1", "PX", "60000"}) != "OK") return "";
+  probe.run_for(milliseconds(2500));
+  for (const NodeId id : world.member_ids()) probe.controls().crash(id, CrashKind::process);
+  probe.run_for(seconds(2));
+  for (const NodeId id : world.member_ids()) probe.controls().restart(id);
   const NodeTimes& options = world.options().node;
   const auto is_led = [&] {
     const raft::Raft* raft = world.is_up(node) ? full_node(world, node).raft() : nullptr;
     return raft != nullptr && !raft->leader().nobody();
   };
-  if (!trial.wait(options.election_timeout_max * 4, is_led)) return "";
+  if (!probe.wait(options.election_timeout_max * 4, is_led)) return "";
   const Duration asking = options.heartbeat_interval * 22;  // The leader asks for all clocks.
-  trial.run_for(asking);
-  // A node that repairs itself tells no time, and the majority that had the log's may need it.
-  if (trial.found_damage()) return "";
+  probe.run_for(asking);
+  // A node that repairs itself reports no time, and the majority that had the log's may need it.
+  if (probe.found_damage()) return "";
   const i64 counted_ms = (milliseconds(2500) + asking).value / milliseconds(1).value * 95 / 100;
-  const i64 left = parse_integer(reply_at(trial, node, {"PTTL", "lasting"})).value_or(0);
+  const i64 left = parse_integer(reply_at(probe, node, {"PTTL", "lasting"})).value_or(0);
   if (const i64 gained = left + counted_ms - 60'000; left > 0 && gained > 1100) {
     return fmt::format("a restart gave a key {} ms more", gained);
   }
   const WallTime reached = world.members().majority_reached(
       [&](NodeId id) { return world.host(id).clock.wall(world.now()); });
-  if (reply_at(trial, node, {"DEL", "lasting"}).empty() ||
-      reply_at(trial, node, {"EXISTS", "lasting"}) != "0" || trial.found_damage()) {
+  if (reply_at(probe, node, {"DEL", "lasting"}).empty() ||
+      reply_at(probe, node, {"EXISTS", "lasting"}) != "0" || probe.found_damage()) {
     return "";
   }
   const i64 lag =
@@ -52,8 +52,8 @@ std::string flaw_of_restart(WatchedWorld trial) {
   return lag > 1000 ? fmt::format("after a restart, its time stayed {} ms behind", lag) : "";
 }
 
-std::string flaw_of_expiry(WatchedWorld& trial) {
-  const World& world = trial.world();
+std::string flaw_of_expiry(WatchedWorld& probe) {
+  const World& world = probe.world();
   const NodeId node = world.member_ids().back();
   const auto deadlines_of = [&](NodeId id) -> const bitcask::Keydir& {
     return full_node(world, id).replica().records().deadlines().keys();
@@ -61,41 +61,39 @@ std::string flaw_of_expiry(WatchedWorld& trial) {
   std::vector<std::string> keys;
   deadlines_of(node).for_each([&](Bytes key, u64) { keys.emplace_back(as_text(key)); });
   if (keys.empty() && world.options().workload.keyspace_ppm == 0) return "";
-  for (const std::string& key : keys) reply_at(trial, node, {"PEXPIRE", key, "20"});
-  if (reply_at(trial, node, {"SET", "brief", "1", "PX", "400"}) != "OK") {
-    trial.judged().skip("timely_expiry", SkipReason::no_answer);
+  for (const std::string& key : keys) reply_at(probe, node, {"PEXPIRE", key, "20"});
+  if (reply_at(probe, node, {"SET", "brief", "1", "PX", "400"}) != "OK") {
+    probe.checked().skip("timely_expiry", SkipReason::no_answer);
     return "";
   }
-  trial.run_for(milliseconds(200));
-  const auto left = parse_integer(reply_at(trial, node, {"PTTL", "brief"}));
+  probe.run_for(milliseconds(200));
+  const auto left = parse_integer(reply_at(probe, node, {"PTTL", "brief"}));
   // Without the agreement of a majority, time stands still under a leader whose clock is behind.
   if (!world.options().node.agrees_on_time) {
-    for (const std::string& key : keys) reply_at(trial, node, {"PERSIST", key});
-    reply_at(trial, node, {"DEL", "brief"});
+    for (const std::string& key : keys) reply_at(probe, node, {"PERSIST", key});
+    reply_at(probe, node, {"DEL", "brief"});
     return "";
   }
   if (left && *left > 230) return fmt::format("a key had {} of 400 ms left after 200 ms", *left);
-  trial.run_for(milliseconds(260));
-  if (reply_at(trial, node, {"EXISTS", "brief"}) == "1") return "a key outlived its deadline";
-  const bool is_reaped = trial.wait(seconds(10), [&] {
+  probe.run_for(milliseconds(260));
+  if (reply_at(probe, node, {"EXISTS", "brief"}) == "1") return "a key outlived its deadline";
+  const bool is_reaped = probe.wait(seconds(10), [&] {
     return std::ranges::all_of(world.member_ids(),
                                [&](NodeId id) { return deadlines_of(id).size() == 0; });
   });
   if (!is_reaped) return "a node keeps expired keys";
-  trial.judged().note("timely_expiry");
+  probe.checked().note("timely_expiry");
   const u16 version =
       full_node(world, node).versions().in_use(full_node(world, node).applied_index());
-  return version >= wire::ClockProbe::kSince ? flaw_of_restart(trial) : "";
+  return version >= wire::ClockProbe::kSince ? flaw_of_restart(probe) : "";
 }
 
 }  // namespace
 
-Finding judge_expiry(WatchedWorld& trial) {
-  const std::string flaw = flaw_of_expiry(trial);
-  if (flaw.empty() || trial.violation() || trial.found_damage()) return std::nullopt;
-  return Violation{.property = "timely_expiry",
-                   .kind = ViolationKind::liveness,
-                   .sentence = "the cluster was at rest, but " + flaw};
+Finding check_expiry(WatchedWorld& probe) {
+  const std::string flaw = flaw_of_expiry(probe);
+  if (flaw.empty() || probe.violation() || probe.found_damage()) return std::nullopt;
+  return violation_of("timely_expiry", "the cluster was at rest, but " + flaw);
 }
 
 }  // namespace snowflk::sim

@@ -6,7 +6,7 @@
 
 namespace snowflk::sim {
 
-/// Afterwards no key has a deadline, so the cluster can be idle. REQUIRES: it is at rest.
-Finding judge_expiry(WatchedWorld& trial);
+/// Afterwards no key has a deadline, so the cluster can be idle. REQUIRES: it is quiescent.
+Finding check_expiry(WatchedWorld& probe);
 
 }  // namespace snowflk::sim

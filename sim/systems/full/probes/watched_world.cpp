@@ -8,14 +8,13 @@ bool WatchedWorld::step(VirtualTime end) {
   if (violation()) return false;
   const auto record = world_.step(end);
   if (!record || !record->stepped) return record.has_value();
-  judged().add_work(work_of(*record->effects));
+  checked().add_work(work_of(*record->effects));
   const StepView view = checks_->observe(world_, *record);
   if (violation()) keep_copy(*violation());
   if (peek_kind(view.heard) == wire::kKindOf<raft::TimeoutNow>) timeouts_now_ += 1;
   const auto note = [&] { found_damage_ |= !world_.host(view.node).disk.damages().empty(); };
-  for_each_event(view,
-                 Overloaded{[&](const node::Refusing&) { note(); },
-                            [&](const node::SnapshotDamaged&) { note(); }, [](const auto&) {}});
+  for_each_event(
+      view, [&](const node::Refusing&) { note(); }, [&](const node::SnapshotDamaged&) { note(); });
   return true;
 }
 

@@ -1,5 +1,5 @@
 // A copy of a world on which a check tries something. All checks of the run watch it too, so a
-// trial ends at the first violation, and a node that loops cannot keep it going for ever.
+// probe ends at the first violation, and a node that loops cannot keep it going for ever.
 #pragma once
 
 #include <optional>
@@ -25,7 +25,7 @@ class WatchedWorld {
 
   [[nodiscard]] const World& world() const { return world_; }
   [[nodiscard]] ScriptControls controls() { return ScriptControls{world_}; }
-  [[nodiscard]] Judged& judged() const { return of_run_->judged(); }
+  [[nodiscard]] CheckedProperties& checked() const { return of_run_->checked(); }
   void end_workload() { world_.limit_operations(0); }
   void hasten() { sim::hasten(world_); }
 
@@ -50,7 +50,7 @@ class WatchedWorld {
   [[nodiscard]] bool found_damage() const { return found_damage_; }
   /// How often a node has heard TimeoutNow.
   [[nodiscard]] u64 timeouts_now() const { return timeouts_now_; }
-  /// Sends a command, and waits for its reply in RESP2. Empty: it was not carried out, or not
+  /// Sends a command, and waits for its reply in RESP2. Empty: it was not executed, or not
   /// answered.
   std::string reply_to(NodeId node, const std::vector<std::string_view>& words);
   /// Keeps this world as it is now, for the page of the failure.

@@ -11,10 +11,10 @@
 
 namespace snowflk::sim {
 
-Finding judge_scan(WatchedWorld& trial) {
-  const World& world = trial.world();
+Finding check_scan(WatchedWorld& probe) {
+  const World& world = probe.world();
   if (world.options().workload.keyspace_ppm == 0) return std::nullopt;
-  if (any_has_diverged(world)) return trial.judged().skip("whole_scan", SkipReason::tampered);
+  if (any_has_diverged(world)) return probe.checked().skip("whole_scan", SkipReason::tampered);
   NodeId node = world.member_ids().front();
   std::multiset<std::string> keys;
   full_node(world, node).replica().records().for_each([&](Bytes key, const auto&) {
@@ -25,23 +25,22 @@ Finding judge_scan(WatchedWorld& trial) {
   do {
     node = world.membership().after(node);
     const std::string count = std::to_string(1 + keys.size() / (2 + node.value));
-    const std::string reply = trial.reply_to(node, {"SCAN", cursor, "COUNT", count});
+    const std::string reply = probe.reply_to(node, {"SCAN", cursor, "COUNT", count});
     wire::ReplyParser parser;
     if (parser.parse(as_bytes(reply)) != wire::ReplyParser::Status::reply) {
-      return trial.judged().skip("whole_scan", SkipReason::no_answer);
+      return probe.checked().skip("whole_scan", SkipReason::no_answer);
     }
     const std::vector<wire::RespValue>& items = parser.reply().items;
     if (items.size() != 2) break;
     cursor = items[0].text;
     for (const wire::RespValue& key : items[1].items) listed.insert(key.text);
   } while (cursor != "0");
-  trial.judged().note("whole_scan");
+  probe.checked().note("whole_scan");
   if (listed == keys) return std::nullopt;
-  return Violation{.property = "whole_scan",
-                   .kind = ViolationKind::safety,
-                   .sentence = fmt::format(
-                       "at rest, a scan has listed {} keys, which are not the {} of the store",
-                       listed.size(), keys.size())};
+  return violation_of(
+      "whole_scan",
+      fmt::format("at rest, a scan has listed {} keys, which are not the {} of the store",
+                  listed.size(), keys.size()));
 }
 
 }  // namespace snowflk::sim

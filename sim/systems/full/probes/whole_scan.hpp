@@ -5,6 +5,6 @@
 
 namespace snowflk::sim {
 
-Finding judge_scan(WatchedWorld& trial);
+Finding check_scan(WatchedWorld& probe);
 
 }  // namespace snowflk::sim

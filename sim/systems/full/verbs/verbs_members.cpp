@@ -1,4 +1,4 @@
-// Verbs that change the members, hand over the leadership, and call in sessions. Each is a proposal
+// Verbs that change the members, transfer the leadership, and call in sessions. Each is a proposal
 // with words that the script cannot know.
 #include <array>
 #include <sstream>

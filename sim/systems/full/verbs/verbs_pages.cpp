@@ -45,7 +45,7 @@ std::optional<ParseError> wrong_page(const StepText& text) {
   return text.has("file") ? wrong_by_file(text) : wrong_by_entry(text);
 }
 
-std::string tell_page(const RunState& run, const Step& step) {
+std::string describe_page_step(const RunState& run, const Step& step) {
   const auto& damage = step.args<DamageArgs>();
   const std::string_view verb = name_of(step.verb);
   const std::string_view once = damage.once ? ", once" : "";
@@ -92,7 +92,7 @@ bool do_rot(RunState& run, const Step& step) {
                                            : fmt::format(" with a byte {}", damage.offset)));
 }
 
-SectorFaultKind blemish_of(Verb verb) {
+SectorFaultKind sector_fault_of(Verb verb) {
   if (verb == Verb::stale_read) return SectorFaultKind::stale_read;
   if (verb == Verb::misdirected_read) return SectorFaultKind::misdirected_read;
   if (verb == Verb::misdirected_write) return SectorFaultKind::misdirected_write;
@@ -100,17 +100,17 @@ SectorFaultKind blemish_of(Verb verb) {
   return SectorFaultKind::bad_sector;
 }
 
-/// Wrong bytes in a batch without a witness can look like a torn write, so no swarm draws them.
-bool may_lack_witness(const Host& host, const DiskBlemished& blemish, VirtualTime now) {
+/// Wrong bytes in a batch without a sync marker can look like a torn write, so no swarm draws them.
+bool may_lack_sync_marker(const Host& host, const DiskBlemished& blemish, VirtualTime now) {
   if (blemish.kind == SectorFaultKind::bad_sector) return false;
   if (!host.disk.is_unsettled(blemish.file, blemish.offset)) return false;
-  return !had_time_for_witness(host, now) || (host.is_deadline_held() && host.is_due(now));
+  return !had_time_for_sync_marker(host, now) || (host.is_deadline_held() && host.is_due(now));
 }
 
 /// Only one sector of the page goes bad. The other faults hit the whole page.
-bool do_blemish_by_file(RunState& run, const Step& step) {
+bool do_sector_fault_by_file(RunState& run, const Step& step) {
   const auto& damage = step.args<DamageArgs>();
-  DiskBlemished blemish{.kind = blemish_of(step.verb),
+  DiskBlemished blemish{.kind = sector_fault_of(step.verb),
                         .file = file_named(damage.file),
                         .offset = damage.offset,
                         .once = damage.once};
@@ -120,14 +120,14 @@ bool do_blemish_by_file(RunState& run, const Step& step) {
   if (!damage.other_file.empty()) blemish.other = file_named(damage.other_file);
   blemish.other_offset = damage.other_offset;
   const Host& host = run.world.host(node_of(run, step));
-  if (may_lack_witness(host, blemish, run.world.now())) run.exceeds_model = true;
+  if (may_lack_sync_marker(host, blemish, run.world.now())) run.exceeds_model = true;
   return run.controls().blemish_place(node_of(run, step), blemish) || no_such_byte(run, step);
 }
 
-bool do_blemish(RunState& run, const Step& step) {
+bool do_sector_fault(RunState& run, const Step& step) {
   const auto& damage = step.args<DamageArgs>();
-  if (!damage.file.empty()) return do_blemish_by_file(run, step);
-  if (run.controls().blemish_entry(node_of(run, step), blemish_of(step.verb),
+  if (!damage.file.empty()) return do_sector_fault_by_file(run, step);
+  if (run.controls().blemish_entry(node_of(run, step), sector_fault_of(step.verb),
                                    LogIndex{damage.entry}, LogIndex{damage.other_entry},
                                    damage.once)) {
     return true;
@@ -147,7 +147,7 @@ bool do_lose_file(RunState& run, const Step& step) {
   return run.mistake(step, fmt::format("{} has no file {}", print_nodes(run, step), damage.file));
 }
 
-std::string tell_lose_file(const RunState& run, const Step& step) {
+std::string describe_lost_file(const RunState& run, const Step& step) {
   return fmt::format("lost: {} of {}", step.args<DamageArgs>().file, print_nodes(run, step));
 }
 
@@ -173,7 +173,7 @@ bool do_damage_range(RunState& run, const Step& step) {
   return true;
 }
 
-std::string tell_damage_range(const RunState& run, const Step& step) {
+std::string describe_range_step(const RunState& run, const Step& step) {
   return fmt::format("on the disk of {}, {}", print_nodes(run, step),
                      describe_range(range_of(step)));
 }
@@ -190,57 +190,57 @@ constexpr std::array kVerbsOfPages{
         {.may_have = {"file", "entry", "byte"},
          .wrong = wrong_page,
          .is_fault = always,
-         .tell = tell_page}),
+         .tell = describe_page_step}),
     verb_row<DamageArgs>(
-        Verb::bad_sector, "bad_sector", kNode, do_blemish,
+        Verb::bad_sector, "bad_sector", kNode, do_sector_fault,
         "Reads fail on the page that holds an entry, or on the sector of a byte of a file",
         {.may_have = {"file", "entry", "byte"},
          .wrong = wrong_page,
          .is_fault = always,
-         .tell = tell_page}),
+         .tell = describe_page_step}),
     verb_row<DamageArgs>(
-        Verb::stale_read, "stale_read", kNode, do_blemish,
+        Verb::stale_read, "stale_read", kNode, do_sector_fault,
         "The page of an entry, or of a byte of a file, reads as it was before it was written",
         {.may_have = {"file", "entry", "byte", "once"},
          .wrong = wrong_page,
          .is_fault = always,
-         .tell = tell_page}),
+         .tell = describe_page_step}),
     verb_row<DamageArgs>(
-        Verb::misdirected_read, "misdirected_read", kNode, do_blemish,
+        Verb::misdirected_read, "misdirected_read", kNode, do_sector_fault,
         "Reads of the page of an entry, or of a byte of a file, return another page",
         {.may_have = {"file", "entry", "byte", "other", "other_file", "other_byte"},
          .wrong = wrong_page,
          .is_fault = always,
-         .tell = tell_page}),
+         .tell = describe_page_step}),
     verb_row<DamageArgs>(
-        Verb::misdirected_write, "misdirected_write", kNode, do_blemish,
+        Verb::misdirected_write, "misdirected_write", kNode, do_sector_fault,
         "The page of an entry, or of a byte of a file, was written over another page, and not to "
         "its own place",
         {.may_have = {"file", "entry", "byte", "other", "other_file", "other_byte"},
          .wrong = wrong_page,
          .is_fault = always,
-         .tell = tell_page}),
+         .tell = describe_page_step}),
     verb_row<DamageArgs>(Verb::lose_file, "lose_file", kNode, do_lose_file,
                          "Cuts the power of this machine if it runs, and removes one of its files",
-                         {.needs = {"file"}, .is_fault = always, .tell = tell_lose_file}),
+                         {.needs = {"file"}, .is_fault = always, .tell = describe_lost_file}),
     verb_row<DamageArgs>(
         Verb::zero_range, "zero_range", kNode, do_damage_range,
         "Cuts the power of this machine if it runs, and fills a range of a file with zeros",
         {.needs = {"file"},
          .may_have = {"byte", "bytes"},
          .is_fault = always,
-         .tell = tell_damage_range}),
+         .tell = describe_range_step}),
     verb_row<DamageArgs>(Verb::stale_range, "stale_range", kNode, do_damage_range,
                          "Cuts the power of this machine if it runs, and gives a range of a file "
                          "the older content of its blocks",
                          {.needs = {"file"},
                           .may_have = {"byte", "bytes"},
                           .is_fault = always,
-                          .tell = tell_damage_range}),
+                          .tell = describe_range_step}),
     verb_row<DamageArgs>(
         Verb::truncate_file, "truncate_file", kNode, do_damage_range,
         "Cuts the power of this machine if it runs, and cuts a file off at a byte",
-        {.needs = {"file"}, .may_have = {"byte"}, .is_fault = always, .tell = tell_damage_range}),
+        {.needs = {"file"}, .may_have = {"byte"}, .is_fault = always, .tell = describe_range_step}),
     verb_row(Verb::mend, "mend", kNodes, do_mend,
              "Undoes what bad, stale and misdirected pages and lost files did to these nodes; rot, "
              "damaged ranges and wipes stay",

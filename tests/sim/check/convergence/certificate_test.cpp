@@ -59,7 +59,7 @@ TEST_CASE("rot excuses a node that refuses, and enough such nodes excuse a clust
   REQUIRE(ScriptControls{run.world}.rot_entry(NodeId{1}, LogIndex{2}));
   restart_after_power_cut(run, NodeId{1});
   CHECK(refuses(run.world, NodeId{1}));
-  CHECK_FALSE(unexcused_refusal(run.world, false));
+  CHECK_FALSE(unexplained_refusal(run.world, false));
   CHECK(why() == "the other 2 of 3 nodes are a majority");
 
   const CheckedRun stuck = two_of_three_refuse();
@@ -92,7 +92,7 @@ TEST_CASE("damage elsewhere on the disk is no excuse") {
   // The refusal must match the place, not just the disk: rotten metadata does not excuse the log.
   REQUIRE(ScriptControls{run.world}.rot_byte(NodeId{1}, bitcask::FileId{bitcask::FileKind::meta, 0},
                                              0));
-  CHECK(excuses(run.world, NodeId{1}) == std::vector<DiskDamage>{real});
+  CHECK(explaining_damage(run.world, NodeId{1}) == std::vector<DiskDamage>{real});
 }
 
 TEST_CASE("every claim of a certificate is checked against the world") {

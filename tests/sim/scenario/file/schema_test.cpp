@@ -1,6 +1,6 @@
 // The schema for editors and the tables of the document agree with the parser. SNOWFLK_REWRITE=1
 // rewrites both.
-#include "sim/scenario/file/schema.hpp"
+#include "sim/scenario/file/schema/schema.hpp"
 
 #include <algorithm>
 #include <cstdlib>
@@ -8,7 +8,7 @@
 #include <sstream>
 
 #include "sim/scenario/file/forms.hpp"
-#include "sim/scenario/file/key_tables.hpp"
+#include "sim/scenario/file/schema/key_tables.hpp"
 #include "sim/scenario/verbs/verbs.hpp"
 #include "tests/catch.hpp"
 

@@ -8,13 +8,6 @@
 namespace snowflk::sim {
 namespace {
 
-Violation broken(const StepView& view, ViolationKind kind, const std::string& how) {
-  return Violation{
-      .property = "bounded_steps",
-      .kind = kind,
-      .sentence = fmt::format("node {} {} (at {})", text_of(view.node), how, text_of(view.at))};
-}
-
 bool is_error(Bytes reply) {
   return !reply.empty() && reply.front() == static_cast<std::byte>(machine::ReplyKind::error);
 }
@@ -41,25 +34,26 @@ Finding BoundedSteps::observe(const StepView& view) const {
   if (view.events.empty() && view.replies.empty()) return std::nullopt;
   view.note_checked("bounded_steps");
   u32 applies = 0;
-  for_each_event(view, Overloaded{[&](const node::Applied&) { applies += 1; }, [](const auto&) {}});
+  for_each_event(view, [&](const node::Applied&) { applies += 1; });
   const Replied replies = replied(view);
   if (applies > applies_max_) {
-    return broken(view, ViolationKind::safety,
-                  fmt::format("applied {} entries in one step, more than its bound of {}", applies,
-                              applies_max_));
+    return violation_in(view, "bounded_steps",
+                        fmt::format("applied {} entries in one step, more than its bound of {}",
+                                    applies, applies_max_));
   }
   // "The last reply may exceed it" (core/node/api/options.hpp)
   if (replies.before_last >= reply_bytes_max_) {
-    return broken(view, ViolationKind::safety,
-                  fmt::format("wrote {} bytes of replies in one step, though the first {} had "
-                              "already reached its bound of {}",
-                              replies.bytes, replies.before_last, reply_bytes_max_));
+    return violation_in(
+        view, "bounded_steps",
+        fmt::format("wrote {} bytes of replies in one step, though the first {} had "
+                    "already reached its bound of {}",
+                    replies.bytes, replies.before_last, reply_bytes_max_));
   }
   const bool reached = applies == applies_max_ || replies.bytes >= reply_bytes_max_;
   const bool runs = view.state != nullptr && view.state->phase() == node::Phase::running;
   if (!reached || !runs || view.deadline <= view.clock) return std::nullopt;
-  return broken(view, ViolationKind::liveness,
-                "reached a bound in one step, but does not ask for the next one at once");
+  return violation_in(view, {"bounded_steps", ViolationKind::liveness},
+                      "reached a bound in one step, but does not ask for the next one at once");
 }
 
 Finding BoundedSteps::observe_work(const StepView& view) {
@@ -75,11 +69,12 @@ Finding BoundedSteps::observe_work(const StepView& view) {
     const raft::EntryInfo& entry = view.log->entry(applied.index);
     if (entry.kind == raft::EntryKind::command) spent.applied_bytes += entry.size;
   };
-  for_each_event(view, Overloaded{count, [](const auto&) {}});
+  for_each_event(view, count);
   spent.derived_bytes = view.state->store().derived_load();
   if (reached == nullptr) return std::nullopt;
-  return broken(view, ViolationKind::safety,
-                fmt::format("applied an entry after it had reached its bound on {}", reached));
+  return violation_in(
+      view, "bounded_steps",
+      fmt::format("applied an entry after it had reached its bound on {}", reached));
 }
 
 }  // namespace snowflk::sim

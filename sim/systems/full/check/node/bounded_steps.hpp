@@ -17,8 +17,8 @@ class BoundedSteps {
       : applies_max_(node.applies_per_step_max), reply_bytes_max_(node.reply_bytes_per_step_max) {}
 
   [[nodiscard]] Finding observe(const StepView& view) const;
-  /// A message renews neither the budget for work nor the room for computed values.
-  /// REQUIRES: a whole node.
+  /// A message renews neither the budget for work nor the space for computed values.
+  /// REQUIRES: a full node.
   Finding observe_work(const StepView& view);
 
  private:

@@ -35,15 +35,13 @@ bool has_only_stops(const WorldOptions& options) {
   // must know it too, and what they forwarded must have arrived.
   const Duration slowest = network.delay_min + network.delay_mean * kLongestTail;
   const bool quick = slowest * 2 <= options.node.heartbeat_interval;
-  // A node that has no room to park a request passes its refusal on.
+  // A node that has no space to park a request passes its refusal on.
   const u64 requests = u64{options.workload.clients} * options.workload.pipeline;
   others |= options.node.parked_requests_max < requests;
   return !others && quick && disk.capacity_bytes == 0 && options.node.request_timeout >= elections;
 }
 
-Violation unanswered(const std::string& sentence) {
-  return {.property = "clean_stops", .kind = ViolationKind::liveness, .sentence = sentence};
-}
+Violation unanswered(const std::string& sentence) { return violation_of("clean_stops", sentence); }
 
 }  // namespace
 
@@ -76,10 +74,9 @@ Finding CleanStops::observe(const StepView& view) {
 
 Finding CleanStops::steps_down(const StepView& view) {
   bool stops = false;
-  for_each_event(view, Overloaded{[&](const raft::SteppedDown& event) {
-                                    stops = event.reason == raft::StepDownReason::stopping;
-                                  },
-                                  [](const auto&) {}});
+  for_each_event(view, [&](const raft::SteppedDown& event) {
+    stops = event.reason == raft::StepDownReason::stopping;
+  });
   if (stops) handed_over_[view.node.value - 1] = view.clock;
   if (!stops || view.state == nullptr || view.state->proposed() == 0) return std::nullopt;
   return unanswered(fmt::format(
@@ -109,10 +106,7 @@ Finding CleanStops::halts(const StepView& view) const {
 Finding CleanStops::lingers(const StepView& view) const {
   const std::size_t at = view.node.value - 1;
   if (!handed_over_[at] || view.clock - *told_[at] >= grace_ / 2) return std::nullopt;
-  bool hears_next = false;
-  for_each_event(view, Overloaded{[&](const raft::LeaderFollowed&) { hears_next = true; },
-                                  [](const auto&) {}});
-  if (!hears_next) return std::nullopt;
+  if (!has_event<raft::LeaderFollowed>(view.events)) return std::nullopt;
   return unanswered(
       fmt::format("node {} gave up its leadership at {} by its clock, and ended as soon as it "
                   "heard of the next leader",

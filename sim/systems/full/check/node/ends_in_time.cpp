@@ -19,7 +19,7 @@ const char* open_work(const node::Node& node, bool reads) {
 }
 
 /// Null: all has ended in time.
-const char* wait_alone(const Host& host, node::Now now, bool stops, Judged& judged) {
+const char* wait_alone(const Host& host, node::Now now, bool stops, CheckedProperties& checked) {
   constexpr u64 kStepsMax = 100'000;
   node::Node copy = full_node(host);
   const node::Options& options = copy.options();
@@ -29,7 +29,7 @@ const char* wait_alone(const Host& host, node::Now now, bool stops, Judged& judg
   node::Effects effects;
   const auto step = [&](const node::Input& input) {
     copy.step(now, input, effects);
-    judged.add_work(work_of(effects));
+    checked.add_work(work_of(effects));
   };
   step(stops ? node::Input{node::Stop{}} : node::DeadlinePassed{});
   for (u64 steps = 0; effects.halt.empty(); ++steps) {
@@ -50,18 +50,16 @@ const char* wait_alone(const Host& host, node::Now now, bool stops, Judged& judg
 
 }  // namespace
 
-Finding ends_in_time(const Host& host, VirtualTime at, bool stops, Judged& judged) {
+Finding ends_in_time(const Host& host, VirtualTime at, bool stops, CheckedProperties& checked) {
   if (!host.running || host.paused) return std::nullopt;
   if (open_work(full_node(host), host.disk.is_reading()) == nullptr) return std::nullopt;
-  judged.note("ends_in_time");
-  const char* flaw = wait_alone(host, host.clock.now(at), stops, judged);
+  checked.note("ends_in_time");
+  const char* flaw = wait_alone(host, host.clock.now(at), stops, checked);
   if (flaw == nullptr) return std::nullopt;
-  return Violation{
-      .property = "ends_in_time",
-      .kind = ViolationKind::liveness,
-      .sentence = fmt::format("node {} would {}, if its peers and its disk fell silent at {}",
-                              host.id.value, flaw, text_of(Instant{at.value})),
-      .rule = flaw};
+  return violation_of("ends_in_time",
+                      fmt::format("node {} would {}, if its peers and its disk fell silent at {}",
+                                  host.id.value, flaw, text_of(Instant{at.value})),
+                      flaw);
 }
 
 }  // namespace snowflk::sim

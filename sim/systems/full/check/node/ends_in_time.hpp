@@ -7,7 +7,7 @@
 
 namespace snowflk::sim {
 
-/// With `stops`, the copy is first told to stop. REQUIRES: a whole node.
-Finding ends_in_time(const Host& host, VirtualTime at, bool stops, Judged& judged);
+/// With `stops`, the copy is first told to stop. REQUIRES: a full node.
+Finding ends_in_time(const Host& host, VirtualTime at, bool stops, CheckedProperties& checked);
 
 }  // namespace snowflk::sim

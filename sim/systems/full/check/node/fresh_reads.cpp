@@ -9,7 +9,7 @@
 namespace snowflk::sim {
 namespace {
 
-constexpr node::ClientId kTrialClient{UINT32_MAX};
+constexpr node::ClientId kProbeClient{UINT32_MAX};
 
 void add_frames_to(NodeId to, const World& world, std::vector<node::Input>& inputs) {
   for (const Pending& pending : world.schedule().in_order()) {
@@ -23,8 +23,8 @@ void add_frames_to(NodeId to, const World& world, std::vector<node::Input>& inpu
   }
 }
 
-bool serves_trial(const node::Reply& reply) {
-  return reply.client == kTrialClient &&
+bool serves_probe(const node::Reply& reply) {
+  return reply.client == kProbeClient &&
          reply.reply.front() != static_cast<std::byte>(machine::ReplyKind::error);
 }
 
@@ -40,7 +40,7 @@ Finding fresh_reads(const World& world, const StepView& view, LogIndex applied) 
   const bool is_valid =
       kv::encode_command(std::vector<std::string_view>{"DBSIZE"}, read).has_value();
   SNOWFLK_ASSERT(is_valid);
-  std::vector<node::Input> inputs{node::ClientRequest{kTrialClient, {1}, read},
+  std::vector<node::Input> inputs{node::ClientRequest{kProbeClient, {1}, read},
                                   node::DeadlinePassed{}};
   add_frames_to(view.node, world, inputs);
   node::Node copy = *view.state;
@@ -49,13 +49,12 @@ Finding fresh_reads(const World& world, const StepView& view, LogIndex applied) 
   for (const node::Input& input : inputs) {
     copy.step(now, input, effects);
     if (!effects.halt.empty() || copy.applied_index() >= applied) break;
-    if (std::ranges::any_of(effects.replies, serves_trial)) {
-      return Violation{
-          .property = "fresh_reads",
-          .kind = ViolationKind::safety,
-          .sentence = fmt::format(
+    if (std::ranges::any_of(effects.replies, serves_probe)) {
+      return violation_of(
+          "fresh_reads",
+          fmt::format(
               "node {} would answer a read of {} from entry {}, but entry {} was applied before",
-              view.node.value, text_of(view.at), copy.applied_index().value, applied.value)};
+              view.node.value, text_of(view.at), copy.applied_index().value, applied.value));
     }
     // The messages are so late that the node repeats its question.
     now.monotonic = view.clock + copy.options().heartbeat_interval * 2;

@@ -30,18 +30,16 @@ i64 larger_drift(const Host& one, const Host& other) {
 }
 
 /// What the lease of `holder` needs of `other`, whether or not a client reads now. Both run Raft.
-Finding judge_lease(const Host& holder, const Host& other, VirtualTime now, i64 drift_ppm_max,
-                    Judged& judged) {
-  judged.note("exclusive_lease");
+Finding check_lease(const Host& holder, const Host& other, VirtualTime now, i64 drift_ppm_max,
+                    CheckedProperties& checked) {
+  checked.note("exclusive_lease");
   const raft::Raft& held = *holder.node->raft();
   const raft::Raft& raft = *other.node->raft();
-  const auto wrong = [&](const char* property, const std::string& what) {
-    return Violation{
-        .property = property,
-        .kind = ViolationKind::safety,
-        .sentence = fmt::format("node {} {}, while node {} has a lease in term {} (at {})",
-                                other.id.value, what, holder.id.value,
-                                held.hard_state().current_term.value, text_of(Instant{now.value}))};
+  const auto wrong = [&](ViolatedProperty property, const std::string& what) {
+    return violation_of(
+        property, fmt::format("node {} {}, while node {} has a lease in term {} (at {})",
+                              other.id.value, what, holder.id.value,
+                              held.hard_state().current_term.value, text_of(Instant{now.value})));
   };
   const Term term = raft.hard_state().current_term;
   if (raft.role() == raft::Role::leader && term > held.hard_state().current_term) {
@@ -51,9 +49,9 @@ Finding judge_lease(const Host& holder, const Host& other, VirtualTime now, i64 
     return wrong("exclusive_lease", "knows of more committed entries");
   }
   if (larger_drift(holder, other) > drift_ppm_max) {
-    return judged.skip("promised_lease", SkipReason::beyond_bounds);
+    return checked.skip("promised_lease", SkipReason::beyond_bounds);
   }
-  judged.note("promised_lease");
+  checked.note("promised_lease");
   if (keeps_promise(other, raft, holder, now)) return std::nullopt;
   return wrong("promised_lease", "will be free to vote too early");
 }
@@ -69,7 +67,7 @@ bool breaks_a_lease(const World& world, const Host& voter, const raft::Raft& as)
          !keeps_promise(voter, as, leader, world.now());
 }
 
-Finding Leases::observe(const World& world, NodeId stepped, Judged& judged) {
+Finding Leases::observe(const World& world, NodeId stepped, CheckedProperties& checked) {
   const Host& at = world.host(stepped);
   const raft::Raft* raft = at.node->raft();
   const bool leads = raft != nullptr && raft->role() == raft::Role::leader;
@@ -83,10 +81,10 @@ Finding Leases::observe(const World& world, NodeId stepped, Judged& judged) {
     if (!other.running || other.node->raft() == nullptr) continue;
     const i64 bound = world.options().node.lease_drift_ppm;
     if (may_hold && other.node->raft()->has_lease(other.clock.monotonic(world.now()))) {
-      if (Finding finding = judge_lease(other, at, world.now(), bound, judged)) return finding;
+      if (Finding finding = check_lease(other, at, world.now(), bound, checked)) return finding;
     }
     if (!holds) continue;
-    if (Finding finding = judge_lease(at, other, world.now(), bound, judged)) return finding;
+    if (Finding finding = check_lease(at, other, world.now(), bound, checked)) return finding;
   }
   return std::nullopt;
 }

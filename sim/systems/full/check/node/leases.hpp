@@ -15,7 +15,7 @@ bool breaks_a_lease(const World& world, const Host& voter, const raft::Raft& as)
 class Leases {
  public:
   /// After each step of a node. REQUIRES: the world's nodes use leases.
-  Finding observe(const World& world, NodeId stepped, Judged& judged);
+  Finding observe(const World& world, NodeId stepped, CheckedProperties& checked);
 
  private:
   u32 may_lead_ = 0;  // the nodes that led after their last step, as bits

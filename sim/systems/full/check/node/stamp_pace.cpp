@@ -52,12 +52,11 @@ Finding StampPace::observe(const StepView& view) {
     behind = std::max(behind, earliest_wall_ - stamp);
   }
   if (std::max(behind, ahead) <= kRoundingMs) return std::nullopt;
-  return Violation{.property = "stamp_pace",
-                   .kind = ViolationKind::safety,
-                   .sentence = fmt::format(
-                       "node {} has stamped {} {} ms {}", view.node.value,
-                       entry_text(last, view.term), std::max(behind, ahead),
-                       ahead > behind ? "ahead of the clocks of a majority" : "behind the clocks")};
+  return violation_of(
+      "stamp_pace",
+      fmt::format("node {} has stamped {} {} ms {}", view.node.value, entry_text(last, view.term),
+                  std::max(behind, ahead),
+                  ahead > behind ? "ahead of the clocks of a majority" : "behind the clocks"));
 }
 
 }  // namespace snowflk::sim

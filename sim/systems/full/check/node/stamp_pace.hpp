@@ -1,5 +1,5 @@
-// Stamps keep pace with the leader's monotonic clock, and outrun the clocks only as far as the wall
-// clocks of a majority have ever been. It holds where all nodes have `agrees_on_time`.
+// Timestamps keep pace with the leader's monotonic clock, and outrun the clocks only as far as the
+// wall clocks of a majority have ever been. It holds where all nodes have `agrees_on_time`.
 #pragma once
 
 #include <array>
@@ -21,7 +21,7 @@ class StampPace {
     i64 lead = 0;  // the most that its wall clock was ahead of the fastest clock, in ms
     Term term;     // These are of its last entry as a leader.
     LogIndex index;
-    i64 base = 0;  // the largest stamp of that term, less its monotonic clock
+    i64 base = 0;  // the largest timestamp of that term, less its monotonic clock
   };
   struct Reading {
     Instant at;

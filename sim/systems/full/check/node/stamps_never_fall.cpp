@@ -12,18 +12,15 @@ Finding StampsNeverFall::observe(const StepView& view) {
     view.note_checked("stamps_never_fall");
     const WallTime stamp = view.state->store().time_at(applied.index);
     if (stamp < last_) {
-      finding =
-          Violation{.property = "stamps_never_fall",
-                    .kind = ViolationKind::safety,
-                    .sentence = entry_text(applied.index, applied.term) + " has the time stamp " +
-                                std::to_string(stamp.value) + " ms, but the entry before it has " +
-                                std::to_string(last_.value) + " ms"};
+      finding = violation_of("stamps_never_fall",
+                             entry_text(applied.index, applied.term) + " has the time stamp " +
+                                 std::to_string(stamp.value) + " ms, but the entry before it has " +
+                                 std::to_string(last_.value) + " ms");
     }
     checked_ = applied.index;
     last_ = stamp;
   };
-  for_each_event(
-      view, Overloaded{[&](const node::Applied& applied) { check(applied); }, [](const auto&) {}});
+  for_each_event(view, check);
   return finding;
 }
 

@@ -1,5 +1,5 @@
-// The time stamps of the committed log never fall, whatever the leaders' clocks do. What expires by
-// these stamps expires at the same entry on every node.
+// The timestamps of the committed log never fall, whatever the leaders' clocks do. What expires by
+// these timestamps expires at the same entry on every node.
 #pragma once
 
 #include "sim/base/step_view.hpp"
@@ -12,7 +12,7 @@ class StampsNeverFall {
 
  private:
   LogIndex checked_;  // the last entry that any node has applied
-  WallTime last_;     // its stamp
+  WallTime last_;     // its timestamp
 };
 
 }  // namespace snowflk::sim

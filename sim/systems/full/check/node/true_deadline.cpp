@@ -31,11 +31,10 @@ Finding true_deadline(const StepView& view) {
   for (int step = 0; step < kStepsMax; ++step) {
     copy.step({.monotonic = view.clock, .wall = view.wall}, node::DeadlinePassed{}, effects);
     if (const std::string work = work_in(effects); !work.empty()) {
-      return Violation{.property = "true_deadline",
-                       .kind = ViolationKind::liveness,
-                       .sentence = fmt::format("node {} does not ask to be woken at {}, but if it "
-                                               "is, it {}",
-                                               view.node.value, text_of(view.at), work)};
+      return violation_of("true_deadline",
+                          fmt::format("node {} does not ask to be woken at {}, but if it "
+                                      "is, it {}",
+                                      view.node.value, text_of(view.at), work));
     }
     if (effects.deadline > view.clock) break;
   }

@@ -8,18 +8,17 @@
 
 namespace snowflk::sim {
 
-Finding TrueRemoval::observe(const World& world, NodeId stepped, Judged& judged) {
+Finding TrueRemoval::observe(const World& world, NodeId stepped, CheckedProperties& checked) {
   // A number is never used twice. So a member that is still listed later was not removed.
   const node::MemberDirectories& directories = full_node(world, stepped).directories();
-  if (directories.is_removed()) judged.note("true_removal");
+  if (directories.is_removed()) checked.note("true_removal");
   if (directories.is_removed() && directories.as_of() <= index_ &&
       (members_ & set_of(stepped)) != 0) {
-    return Violation{
-        .property = "true_removal",
-        .kind = ViolationKind::safety,
-        .sentence = fmt::format(
+    return violation_of(
+        "true_removal",
+        fmt::format(
             "node {} takes itself for removed, but the configuration of entry {} lists it (at {})",
-            stepped.value, index_.value, text_of(Instant{world.now().value}))};
+            stepped.value, index_.value, text_of(Instant{world.now().value})));
   }
   if (members_ == 0 || index_ != world.membership().index()) {
     members_ = ~world.membership().outsiders(world.lives().hosts());

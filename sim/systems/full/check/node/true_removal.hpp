@@ -9,8 +9,8 @@ class World;
 
 class TrueRemoval {
  public:
-  /// After each step of a whole node.
-  Finding observe(const World& world, NodeId stepped, Judged& judged);
+  /// After each step of a full node.
+  Finding observe(const World& world, NodeId stepped, CheckedProperties& checked);
 
  private:
   // The members before the step, as bits, and the entry that names them.

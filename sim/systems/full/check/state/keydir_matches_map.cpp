@@ -14,7 +14,7 @@ class Comparison {
         map_(map),
         at_(at),
         spared_(spared),
-        may_mark_(inherits_marks || was_blemished(host)) {}
+        may_mark_(inherits_marks || was_corrupted(host)) {}
 
   Finding run() {
     const bitcask::Records& records = full_node(host_).replica().records();
@@ -61,7 +61,7 @@ class Comparison {
     bytes_.resize(host_.disk.peek(read.file, read.offset, bytes_));
     const auto record = store.check_record(location, bytes_);
     const bool good = record && as_text(record->key) == key;
-    // Rot explains wrong bytes, but no key that a merge has left behind.
+    // Corruption explains wrong bytes, but no key that a merge has left behind.
     const DiskCounters& counters = host_.disk.counters();
     if (!good && counters.rotted + counters.damaged_ranges > 0 && !store.was_merged(location)) {
       return;
@@ -81,9 +81,7 @@ class Comparison {
     sentence += ", but according to the log it has ";
     sentence += expected == map_.end() ? "none" : quoted(expected->second, 40);
     sentence += " (seen at " + text_of(at_) + ")";
-    return Violation{.property = "keydir_matches_map",
-                     .kind = ViolationKind::safety,
-                     .sentence = std::move(sentence)};
+    return violation_of("keydir_matches_map", std::move(sentence));
   }
 
   const Host& host_;
@@ -107,17 +105,16 @@ Finding deadlines_match_model(const Host& host, const Model& model) {
   for (const auto& [key, value] : model.map()) {
     const i64 deadline = deadlines.of(as_bytes(key)).value;
     if (deadline == model.deadline(key)) continue;
-    return Violation{.property = "keydir_matches_map",
-                     .kind = ViolationKind::safety,
-                     .sentence = "node " + text_of(host.id) + ": key " + quoted(key, 40) +
-                                 " has the deadline " + std::to_string(deadline) +
-                                 ", but according to the log it has " +
-                                 std::to_string(model.deadline(key))};
+    return violation_of("keydir_matches_map", "node " + text_of(host.id) + ": key " +
+                                                  quoted(key, 40) + " has the deadline " +
+                                                  std::to_string(deadline) +
+                                                  ", but according to the log it has " +
+                                                  std::to_string(model.deadline(key)));
   }
   return std::nullopt;
 }
 
-bool was_blemished(const Host& host) {
+bool was_corrupted(const Host& host) {
   const DiskCounters& counters = host.disk.counters();
   return counters.rotted + counters.damaged_ranges + counters.blemished_reads != 0;
 }
@@ -127,8 +124,7 @@ bool has_lost_value(const Host& host, std::string_view key) {
   if (found.where != bitcask::Found::Where::file) return false;
   const bitcask::RecordLocation& place = found.location;
   if (place == bitcask::kDamageMark) return true;
-  std::vector<std::byte> bytes(place.length);
-  bytes.resize(host.disk.peek(bitcask::data_file(place.segment), place.offset, bytes));
+  std::vector<std::byte> bytes = host.disk.bytes_at(place);
   return !full_node(host).store().check_record(place, bytes);
 }
 

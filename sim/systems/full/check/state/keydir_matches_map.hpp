@@ -13,14 +13,14 @@
 
 namespace snowflk::sim {
 
-/// `map`: the state at the node's applied index. `at`: the time for the sentence.
+/// `map`: the state at the node's applied index. `at`: the time for the message.
 /// `spared`: a key that is not compared; empty: all are.
 /// `inherits_marks`: a snapshot may have brought marks of damage from another disk.
 Finding keydir_matches_map(const Host& host, const Model::Map& map, Instant at,
                            std::string_view spared = {}, bool inherits_marks = false);
 
 /// Whether bytes of its disk were ever changed, or read wrong.
-bool was_blemished(const Host& host);
+bool was_corrupted(const Host& host);
 
 /// Whether the node has the key, but neither its memory nor its disk has the value.
 bool has_lost_value(const Host& host, std::string_view key);

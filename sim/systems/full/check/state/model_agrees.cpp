@@ -107,11 +107,10 @@ void ModelAgrees::observe(const StepView& view, const Disk& disk) {
   if (view.state->options().type != &kv::key_value_type()) return;
   bool applies = false;
   bool restores = false;
-  for_each_event(view,
-                 Overloaded{[&](const node::Applied&) { applies = true; },
-                            [&](const node::Restored&) { restores = true; },
-                            [&](const node::ValueLacked&) { ended_by_ = SkipReason::lost_value; },
-                            [](const auto&) {}});
+  for_each_event(
+      view, [&](const node::Applied&) { applies = true; },
+      [&](const node::Restored&) { restores = true; },
+      [&](const node::ValueLacked&) { ended_by_ = SkipReason::lost_value; });
   if (view.any_diverged) ended_by_ = SkipReason::tampered;
   if (ended_by_ || view.raft == nullptr || !view.halt.empty() || (!applies && !restores)) return;
   constexpr u64 kKeysPerSample = 8;
@@ -123,35 +122,34 @@ void ModelAgrees::observe(const StepView& view, const Disk& disk) {
       sample_of(*view.state, disk, view.at, restores || drawn / one_in % kSamplesPerDeepOne == 0));
 }
 
-void ModelAgrees::observe_trial(const node::Node& node, const Disk& disk, Instant at) {
+void ModelAgrees::observe_probe(const node::Node& node, const Disk& disk, Instant at) {
   if (ended_by_ || node.options().type != &kv::key_value_type()) return;
-  samples_.emplace_back(sample_of(node, disk, at, true)).of_trial = true;
+  samples_.emplace_back(sample_of(node, disk, at, true)).of_probe = true;
 }
 
-Finding ModelAgrees::judge(const PlainRun& run, u64 starting_entries, Judged& judged) {
+Finding ModelAgrees::check(const PlainRun& run, u64 starting_entries, CheckedProperties& checked) {
   std::vector<Sample> samples = std::exchange(samples_, {});
-  if (ended_by_) judged.skip("model_agrees", *ended_by_);
+  if (ended_by_) checked.skip("model_agrees", *ended_by_);
   if (samples.empty()) return std::nullopt;
   std::ranges::sort(samples, {}, [](const Sample& one) {
-    return std::tuple{one.index, one.at, one.node, one.of_trial};
+    return std::tuple{one.index, one.at, one.node, one.of_probe};
   });
   LogReplay replay{run.history(), starting_entries};
   ModelSums sums;
   for (const Sample& sample : samples) {
     for (; replay.size() < sample.index; sums.update(replay.model())) {
-      // The judge of the history reports an entry that no client has sent.
+      // The history checker reports an entry that no client has sent.
       if (!replay.advance_to(run.log(), replay.size() + 1)) return std::nullopt;
     }
-    judged.note("model_agrees");
+    checked.note("model_agrees");
     const char* part = differing_part(sample, sums, replay.model(), run);
     if (part == nullptr) continue;
-    return Violation{.property = "model_agrees",
-                     .kind = ViolationKind::safety,
-                     .sentence = fmt::format(
-                         "after entry {}, node {} has other {} than the log gives ({} {})",
-                         sample.index, sample.node.value, part,
-                         sample.of_trial ? "if its power fails at" : "seen at", text_of(sample.at)),
-                     .rule = part};
+    return violation_of(
+        "model_agrees",
+        fmt::format("after entry {}, node {} has other {} than the log gives ({} {})", sample.index,
+                    sample.node.value, part, sample.of_probe ? "if its power fails at" : "seen at",
+                    text_of(sample.at)),
+        part);
   }
   return std::nullopt;
 }

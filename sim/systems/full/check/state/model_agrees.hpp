@@ -1,7 +1,7 @@
 // The plain model agrees with the nodes along the whole log: on keys, values, deadlines, sessions
 // and watches. So a wrong state shows even if it is overwritten before a client reads it.
 //
-// States are summed up during the run. The model needs the clients' history, so it judges later.
+// States are summed up during the run. The model needs the clients' history, so it checks later.
 #pragma once
 
 #include <vector>
@@ -16,16 +16,16 @@ class ModelAgrees {
  public:
   /// Notes the state after each start, and after entries: the fewer keys, the more often.
   void observe(const StepView& view, const Disk& disk);
-  /// Notes the state, with its values, in which `node` has come back from a trial's power cut.
-  void observe_trial(const node::Node& node, const Disk& disk, Instant at);
-  /// Judges what was noted, and forgets it.
-  Finding judge(const PlainRun& run, u64 starting_entries, Judged& judged);
+  /// Notes the state, with its values, in which `node` has come back from a probe's power cut.
+  void observe_probe(const node::Node& node, const Disk& disk, Instant at);
+  /// Checks what was noted, and forgets it.
+  Finding check(const PlainRun& run, u64 starting_entries, CheckedProperties& checked);
 
   struct Sample {
     NodeId node;
     Instant at;
     u64 index = 0;
-    bool of_trial = false;
+    bool of_probe = false;
     u64 keys = 0;  // a sum over the keys with their deadlines
     std::optional<u64> values{};
     PlainRun::SessionCount sessions{};

@@ -57,32 +57,31 @@ void NoEarlyExpiry::observe(const StepView& view) {
   majority_error_ = std::max(majority_error_, -view.state->members().majority_reached(rightness));
 }
 
-Finding NoEarlyExpiry::judge(const PlainRun& run, const NodeTimes& options, Duration leaps,
-                             Judged& judged) const {
+Finding NoEarlyExpiry::check(const PlainRun& run, const NodeTimes& options, Duration leaps,
+                             CheckedProperties& checked) const {
   if (!has_deadlines_ || !options.agrees_on_time) return std::nullopt;
   constexpr i64 kSpareMs = 10 + 5;  // the stated ones, and those of rounding
   const i64 allowed = kSpareMs + 2 * majority_error_ + drift_over(options.heartbeat_interval * 80) +
                       whole_ms(leaps);
   const std::map<u64, AskedSpan> spans = asked_spans(run.history());
-  i64 lead_max = INT64_MAX;  // of a stamp over the fastest clock
+  i64 lead_max = INT64_MAX;  // of a timestamp over the fastest clock
   u64 given_in = 0;
   u64 index = 0;
   for (const CommittedEntry& entry : run.log().entries()) {
     index += 1;
     if (const i64 lead = entry.time.value - fastest_ms(entry.applied_at); lead > lead_max) {
-      return Violation{.property = "no_early_expiry",
-                       .kind = ViolationKind::safety,
-                       .sentence = fmt::format("entry {} has begun a span, and by entry {} the "
-                                               "time of the log has run {} ms too far",
-                                               given_in, index, lead - lead_max)};
+      return violation_of("no_early_expiry",
+                          fmt::format("entry {} has begun a span, and by entry {} the "
+                                      "time of the log has run {} ms too far",
+                                      given_in, index, lead - lead_max));
     }
     const auto span = spans.find(entry.payload_hash);
     if (span == spans.end()) continue;
     if (entry.version < wire::ClockProbe::kSince) {
-      judged.skip("no_early_expiry", SkipReason::older_release);
+      checked.skip("no_early_expiry", SkipReason::older_release);
       continue;
     }
-    judged.note("no_early_expiry");
+    checked.note("no_early_expiry");
     const i64 lead =
         entry.time.value - fastest_ms(span->second.at) + span->second.ms / 100 + allowed;
     if (lead < lead_max) given_in = index;

@@ -15,8 +15,8 @@ class NoEarlyExpiry {
  public:
   void observe(const StepView& view);
   /// `leaps`: the time that a script has let pass on single nodes.
-  [[nodiscard]] Finding judge(const PlainRun& run, const NodeTimes& options, Duration leaps,
-                              Judged& judged) const;
+  [[nodiscard]] Finding check(const PlainRun& run, const NodeTimes& options, Duration leaps,
+                              CheckedProperties& checked) const;
 
  private:
   std::array<i64, kNodesMax> errors_{};  // the largest of each wall clock, in ms, by id - 1

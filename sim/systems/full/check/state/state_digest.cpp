@@ -21,20 +21,18 @@ Finding StateDigest::observe(const StepView& view) {
     if (!finding) finding = std::move(found);
   };
   for_each_event(
-      view, Overloaded{
-                [&](const node::Applied& applied) {
-                  keep_first(compare(view, applied.index, applied.digest));
-                },
-                [&](const node::Restored& restored) {
-                  keep_first(compare(view, restored.index, restored.digest));
-                },
-                [&](const node::ValueLacked&) {
-                  if (view.state != nullptr && view.state->members().is_only_voter(view.node)) {
-                    lacked_value_ = true;
-                  }
-                },
-                [](const auto&) {},
-            });
+      view,
+      [&](const node::Applied& applied) {
+        keep_first(compare(view, applied.index, applied.digest));
+      },
+      [&](const node::Restored& restored) {
+        keep_first(compare(view, restored.index, restored.digest));
+      },
+      [&](const node::ValueLacked&) {
+        if (view.state != nullptr && view.state->members().is_only_voter(view.node)) {
+          lacked_value_ = true;
+        }
+      });
   return finding;
 }
 
@@ -47,19 +45,17 @@ Finding StateDigest::compare(const StepView& view, LogIndex index, u64 digest) {
   // Equal digests prove nothing unless they depend on the entries.
   if (view.state != nullptr && index.value > 1 && !states_[index.value - 1].node.nobody() &&
       states_[index.value - 1].digest == digest) {
-    return Violation{.property = "state_digest",
-                     .kind = ViolationKind::safety,
-                     .sentence = "entry " + std::to_string(index.value) +
-                                 " has not changed the digest of node " + text_of(view.node)};
+    return violation_of("state_digest", "entry " + std::to_string(index.value) +
+                                            " has not changed the digest of node " +
+                                            text_of(view.node));
   }
   if (known.digest == digest) return std::nullopt;
   const std::string who =
       known.node == view.node ? "two starts of node " : "nodes " + text_of(known.node) + " and ";
-  return Violation{.property = "state_digest",
-                   .kind = ViolationKind::safety,
-                   .sentence = who + text_of(view.node) + " have different states after entry " +
-                               std::to_string(index.value) + term_text(view, index) + " (seen at " +
-                               text_of(view.at) + ")"};
+  return violation_of("state_digest", who + text_of(view.node) +
+                                          " have different states after entry " +
+                                          std::to_string(index.value) + term_text(view, index) +
+                                          " (seen at " + text_of(view.at) + ")");
 }
 
 }  // namespace snowflk::sim

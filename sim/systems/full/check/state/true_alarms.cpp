@@ -35,33 +35,32 @@ Finding TrueAlarms::observe(const StepView& view) {
   // A repair would hide that the node has damaged its own files.
   const bool may_find_damage = view.disk_harmed || view.any_diverged;
   if (!may_find_damage) view.note_checked("true_alarms");
-  for_each_event(view, Overloaded{[&](const node::StatesCompared& event) {
-                                    if (view.any_diverged || learner_has_more_) return;
-                                    claim = "that states differ after entry " +
-                                            std::to_string(event.index.value);
-                                  },
-                                  [&](const node::OlderCopy&) {
-                                    if (view.rolled_back || may_be_replaced(view)) return;
-                                    claim = "that its directory is an older copy";
-                                  },
-                                  [&](const bitcask::RotFound& event) {
-                                    learner_has_more_ |= votes_alone_with_learners(view);
-                                    if (may_find_damage) return;
-                                    claim = "damage in file " + std::to_string(event.segment);
-                                  },
-                                  [&](const node::SnapshotDamaged&) {
-                                    if (!may_find_damage) claim = "that its snapshot is damaged";
-                                  },
-                                  [](const auto&) {}});
+  for_each_event(
+      view,
+      [&](const node::StatesCompared& event) {
+        if (view.any_diverged || learner_has_more_) return;
+        claim = "that states differ after entry " + std::to_string(event.index.value);
+      },
+      [&](const node::OlderCopy&) {
+        if (view.rolled_back || may_be_replaced(view)) return;
+        claim = "that its directory is an older copy";
+      },
+      [&](const bitcask::RotFound& event) {
+        learner_has_more_ |= votes_alone_with_learners(view);
+        if (may_find_damage) return;
+        claim = "damage in file " + std::to_string(event.segment);
+      },
+      [&](const node::SnapshotDamaged&) {
+        if (!may_find_damage) claim = "that its snapshot is damaged";
+      });
   for (const bitcask::DiskRead& read : view.reads) {
     const bool falls_back = read.file.kind == bitcask::FileKind::hint_copy && has_not_run(view);
     if (falls_back && !may_find_damage) claim = "that it needs the copy of a hint";
   }
   if (claim.empty()) return std::nullopt;
-  return Violation{.property = "true_alarms",
-                   .kind = ViolationKind::liveness,
-                   .sentence = "node " + text_of(view.node) + " reported at " + text_of(view.at) +
-                               " " + claim + ", but no fault can have caused that"};
+  return violation_of("true_alarms", "node " + text_of(view.node) + " reported at " +
+                                         text_of(view.at) + " " + claim +
+                                         ", but no fault can have caused that");
 }
 
 Finding true_halt(const Host& host, const StepRecord& record) {
@@ -75,12 +74,11 @@ Finding true_halt(const Host& host, const StepRecord& record) {
   const auto* read = std::get_if<ReadFinished>(&record.what);
   if (done != nullptr && done->refused) return std::nullopt;
   if (read != nullptr && disk.has(read->file) && record.brought < read->length) return std::nullopt;
-  return Violation{.property = "true_alarms",
-                   .kind = ViolationKind::liveness,
-                   .sentence = "node " + text_of(host.id) + " halted at " +
-                               text_of(Instant{record.at.value}) +
-                               ", though its disk did what it was asked: " + halt.front().reason,
-                   .rule = "halt"};
+  return violation_of("true_alarms",
+                      "node " + text_of(host.id) + " halted at " +
+                          text_of(Instant{record.at.value}) +
+                          ", though its disk did what it was asked: " + halt.front().reason,
+                      "halt");
 }
 
 }  // namespace snowflk::sim

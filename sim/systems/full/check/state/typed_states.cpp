@@ -40,11 +40,6 @@ std::string entry_text(const node::Node& node, LogIndex index) {
   return text + ", " + typed::phrase(type, *call);
 }
 
-Violation violation(std::string sentence) {
-  return Violation{
-      .property = "equal_states", .kind = ViolationKind::safety, .sentence = std::move(sentence)};
-}
-
 }  // namespace
 
 Finding TypedStates::observe(const StepView& view) {
@@ -72,8 +67,9 @@ Finding TypedStates::observe(const StepView& view) {
   const std::string whose =
       again ? fmt::format("the states of node {} before and after a restart", view.node.value)
             : fmt::format("replicas {} and {}", seen.node.value, view.node.value);
-  return violation(whose + " differ after " + entry_text(*view.state, view.applied) +
-                   (loaded ? difference(*there, first, *machine, second) : std::string{}));
+  return violation_of("equal_states",
+                      whose + " differ after " + entry_text(*view.state, view.applied) +
+                          (loaded ? difference(*there, first, *machine, second) : std::string{}));
 }
 
 Finding compare_typed_states(const World& world, const PlainRun& plain) {
@@ -84,7 +80,7 @@ Finding compare_typed_states(const World& world, const PlainRun& plain) {
     const node::Node& node = full_node(world, NodeId{id});
     if (!world.is_up(NodeId{id}) || node.raft() == nullptr) continue;
     const u64 applied = node.applied_index().value;
-    if (!replay.advance_to(log, applied)) return std::nullopt;  // the witness reports it
+    if (!replay.advance_to(log, applied)) return std::nullopt;  // The history checker reports it.
     const AnyMachine& there = replay.state_after(applied);
     if (const auto* const records = there.records()) {
       const Model::Map map{records->begin(), records->end()};
@@ -98,10 +94,12 @@ Finding compare_typed_states(const World& world, const PlainRun& plain) {
     there.save(expected);
     here.save(saved);
     if (expected == saved) continue;
-    return violation("replica " + std::to_string(id) + " differs from a replay of its log after " +
-                     entry_text(node, node.applied_index()) +
-                     difference(there, "in the replay", here, "on the replica") +
-                     ". Does apply() depend on an address, a clock or a random number?");
+    return violation_of("equal_states",
+                        "replica " + std::to_string(id) +
+                            " differs from a replay of its log after " +
+                            entry_text(node, node.applied_index()) +
+                            difference(there, "in the replay", here, "on the replica") +
+                            ". Does apply() depend on an address, a clock or a random number?");
   }
   return std::nullopt;
 }

@@ -15,7 +15,7 @@
 namespace snowflk::sim {
 namespace {
 
-std::optional<SkipReason> excuse_of_host(const World& world, const Host& host) {
+std::optional<SkipReason> reason_to_skip_host(const World& world, const Host& host) {
   const node::Phase phase = host.node->phase();
   const bool takes_part = phase == node::Phase::running || phase == node::Phase::booting;
   if (!host.has_started || host.forgot || host.misled || !host.running || !takes_part) {
@@ -44,15 +44,8 @@ u64 crash_and_start(Prng prng, LoneNode& start) {
   return further;
 }
 
-template <class Event>
-bool has_event(const LoneNode& start) {
-  return std::ranges::any_of(start.events(), [](const node::Event& event) {
-    return std::get_if<Event>(std::get_if<node::NodeEvent>(&event)) != nullptr;
-  });
-}
-
-/// Empty if the node runs, or has dropped its data for room. `was_damaged`: the start may already
-/// have removed the damaged file.
+/// Empty if the node runs, or has dropped its data to free space. `was_damaged`: the start may
+/// already have removed the damaged file.
 std::string flaw_of_start(const LoneNode& start, bool was_damaged = false) {
   const node::Node& node = start.node();
   const bitcask::Rot* rot = node.store().rot();
@@ -60,7 +53,8 @@ std::string flaw_of_start(const LoneNode& start, bool was_damaged = false) {
   if (rot != nullptr && rot->rule == bitcask::rules::kDropped) return "";
   if (rot != nullptr) return fmt::format("it refuses: {}", node.refusing_reason());
   if (node.raft() == nullptr) return "it does not start";
-  if (has_event<node::SnapshotDamaged>(start) && !was_damaged && start.disk().damages().empty()) {
+  if (has_event<node::SnapshotDamaged>(start.events()) && !was_damaged &&
+      start.disk().damages().empty()) {
     return "it needs the copy of a hint";
   }
   return node.applied_index() < node.raft()->commit_index() ? "it does not apply its log" : "";
@@ -91,9 +85,9 @@ std::string broken_promise(const World& world, const Host& host, const LoneNode&
   if (!is_stranger && breaks_a_lease(world, host, *node.raft())) {
     return "it is free to vote during a lease";
   }
-  // A single voter may commit more in the trial than in the run.
-  if (node.applied_index() <= promises.applied && !has_event<node::ValueLacked>(start)) {
-    promises.model.observe_trial(node, start.disk(), view.at);
+  // A single voter may commit more in the probe than in the run.
+  if (node.applied_index() <= promises.applied && !has_event<node::ValueLacked>(start.events())) {
+    promises.model.observe_probe(node, start.disk(), view.at);
   }
   return "";
 }
@@ -116,17 +110,16 @@ std::string lost_knowledge(const node::Node& before, const node::Node& after) {
 Finding unnoticed_damage(const World& world, const Host& host, const std::string& flaw,
                          const std::string& damage) {
   if (flaw.empty()) return std::nullopt;
-  return Violation{
-      .property = "damage_is_noticed",
-      .kind = ViolationKind::safety,
-      .sentence = fmt::format("if node {} crashes at {} and starts with damage, {} ({})",
-                              host.id.value, text_of(Instant{world.now().value}), flaw, damage)};
+  return violation_of(
+      "damage_is_noticed",
+      fmt::format("if node {} crashes at {} and starts with damage, {} ({})", host.id.value,
+                  text_of(Instant{world.now().value}), flaw, damage));
 }
 
-// A file with a twin costs nothing, and the start mends it, so that the twin may be hit next.
-// After any other damage the node may refuse, but must not go on with less than it has promised.
+// A file with a twin costs nothing, and the start repairs it, so that the twin may be hit next.
+// After any other damage the node may refuse, but must not continue with less than it has promised.
 Finding try_damage(const World& world, const Host& host, u64 draw, const NodePromises& promises) {
-  promises.judged.note("damage_is_noticed");
+  promises.checked.note("damage_is_noticed");
   LoneNode start{host, world.options(), world.now(), draw};
   Prng prng{draw, 2, 0};
   Disk& disk = start.disk();
@@ -148,7 +141,7 @@ Finding try_damage(const World& world, const Host& host, u64 draw, const NodePro
     damage += ", it starts, " + damage_file(*twin, prng, disk);
     flaw = flaw_after_start();
   }
-  promises.judged.add_work(start.work());
+  promises.checked.add_work(start.work());
   return unnoticed_damage(world, host, flaw, damage);
 }
 
@@ -163,12 +156,12 @@ Finding try_damaged_range(const World& world, const Host& host, u64 draw,
   if (!range || !disk.is_detectable(*range, full_node(host).directories().own())) {
     return std::nullopt;
   }
-  promises.judged.note("damage_is_noticed");
+  promises.checked.note("damage_is_noticed");
   const bool must_start = twin_of(disk, range->file) || range->file == bitcask::kLogEndFile ||
                           range->file.kind == bitcask::FileKind::reserve;
   disk.damage_range(*range);
   start.start();
-  promises.judged.add_work(start.work());
+  promises.checked.add_work(start.work());
   std::string flaw = must_start ? flaw_of_start(start, true) : "";
   if (flaw.empty()) flaw = broken_promise(world, host, start, promises);
   return unnoticed_damage(world, host, flaw, describe_range(*range));
@@ -178,25 +171,24 @@ Finding try_damaged_range(const World& world, const Host& host, u64 draw,
 
 Finding comes_back(const World& world, NodeId id, u64 draw, const NodePromises& promises) {
   const Host& host = world.host(id);
-  if (const auto why = excuse_of_host(world, host)) {
-    promises.judged.skip("damage_is_noticed", *why);
-    return promises.judged.skip("comes_back", *why);
+  if (const auto why = reason_to_skip_host(world, host)) {
+    promises.checked.skip("damage_is_noticed", *why);
+    return promises.checked.skip("comes_back", *why);
   }
-  promises.judged.note("comes_back");
+  promises.checked.note("comes_back");
   LoneNode start{host, world.options(), world.now(), draw};
   // Work in the background writes down what is wrong in memory.
   const bool works = draw % 3 == 0 && full_node(host).can_compact() && !host.paused &&
                      !full_node(host).is_installing() && !world.lives().has_sprung();
   if (works && !start.finish_work(world.schedule(), draw % 2 == 0)) {
-    return Violation{
-        .property = "comes_back",
-        .kind = ViolationKind::liveness,
-        .sentence = fmt::format(
+    return violation_of(
+        {"comes_back", ViolationKind::liveness},
+        fmt::format(
             "node {} would never finish a snapshot or a merge, with a sound disk from {} on",
-            id.value, text_of(Instant{world.now().value}))};
+            id.value, text_of(Instant{world.now().value})));
   }
   const u64 further = crash_and_start(Prng{draw, 1, 0}, start);
-  promises.judged.add_work(start.work());
+  promises.checked.add_work(start.work());
   std::string flaw = flaw_of_start(start);
   if (flaw.empty()) flaw = broken_promise(world, host, start, promises);
   if (flaw.empty() && !works) flaw = lost_knowledge(full_node(host), start.node());
@@ -207,12 +199,11 @@ Finding comes_back(const World& world, NodeId id, u64 draw, const NodePromises& 
     const bool damages = draw % 3 == 1 && host.node->raft() != nullptr;
     return damages ? try_damage(world, host, draw, promises) : std::nullopt;
   }
-  return Violation{.property = "comes_back",
-                   .kind = ViolationKind::safety,
-                   .sentence = fmt::format("if node {} {} at {}{}, {}", id.value,
-                                           works ? "compacts and then crashes" : "crashes",
-                                           text_of(Instant{world.now().value}),
-                                           further == 0 ? "" : " and again while it starts", flaw)};
+  return violation_of("comes_back",
+                      fmt::format("if node {} {} at {}{}, {}", id.value,
+                                  works ? "compacts and then crashes" : "crashes",
+                                  text_of(Instant{world.now().value}),
+                                  further == 0 ? "" : " and again while it starts", flaw));
 }
 
 }  // namespace snowflk::sim

@@ -1,5 +1,5 @@
 // A node would come back from a power cut now, and from further crashes during that start, with all
-// that it has promised. It would also notice a damaged file. The trials run on copies of its disk.
+// that it has promised. It would also notice a damaged file. The probes run on copies of its disk.
 #pragma once
 
 #include "sim/check/raft/promises_kept.hpp"
@@ -17,7 +17,7 @@ struct NodePromises {
   const StateDigest& digests;
   ModelAgrees& model;
   LogIndex applied;  // the last entry that any node has applied
-  Judged& judged;
+  CheckedProperties& checked;
 };
 
 Finding comes_back(const World& world, NodeId id, u64 draw, const NodePromises& promises);

@@ -1,4 +1,4 @@
-// Runs the checks that compare a step of a whole node with the bytes on its disk.
+// Runs the checks that compare a step of a full node with the bytes on its disk.
 #pragma once
 
 #include "sim/base/step_view.hpp"
@@ -7,6 +7,6 @@
 namespace snowflk::sim {
 
 /// REQUIRES: `effects` are those of the world's last event.
-Finding disk_rules(const Host& host, const node::Effects& effects, Judged& judged);
+Finding disk_rules(const Host& host, const node::Effects& effects, CheckedProperties& checked);
 
 }  // namespace snowflk::sim

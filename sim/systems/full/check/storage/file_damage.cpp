@@ -19,12 +19,10 @@ std::vector<bitcask::FoundFile> files_of_kind(const Disk& disk, FileKind kind) {
 }
 
 std::vector<std::byte> whole_file(const Disk& disk, FileId file) {
-  std::vector<std::byte> bytes;
   for (const auto& [other, size] : files_of_kind(disk, file.kind)) {
-    if (other == file) bytes.resize(size);
+    if (other == file) return disk.bytes_at(file, 0, size);
   }
-  disk.peek(file, 0, bytes);
-  return bytes;
+  return {};
 }
 
 /// Most of a file is padding, so the place is near a byte that differs from the one before it.

@@ -1,4 +1,4 @@
-// Damages one file of a copy of a disk, for the trial `damage_is_noticed`.
+// Damages one file of a copy of a disk, for the probe `damage_is_noticed`.
 #pragma once
 
 #include <optional>

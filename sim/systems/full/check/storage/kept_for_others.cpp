@@ -17,10 +17,8 @@ constexpr std::size_t kSealedForOthers = 8;
 constexpr std::size_t kSealedBeforeSnapshot = 2;
 
 Violation keeps_too_much(const StepView& view, std::string_view what) {
-  return {.property = "kept_for_others",
-          .kind = ViolationKind::liveness,
-          .sentence = fmt::format("node {} keeps {} (seen at {})", view.node.value, what,
-                                  text_of(view.at))};
+  return violation_of("kept_for_others", fmt::format("node {} keeps {} (seen at {})",
+                                                     view.node.value, what, text_of(view.at)));
 }
 
 bool is_listed_in(const bitcask::Manifest& manifest, bitcask::FileId file) {
@@ -43,16 +41,17 @@ Finding KeptForOthers::observe(const StepView& view) {
   bool drops = false;
   bool writes = false;
   for_each_event(
-      view, Overloaded{[&](const node::Started&) {
-                         member.sent = {};
-                         member.has_dropped = false;
-                       },
-                       [&](const node::DataDropped&) { drops = true; },
-                       [&](const bitcask::BatchWritten&) { writes = true; }, [](const auto&) {}});
+      view,
+      [&](const node::Started&) {
+        member.sent = {};
+        member.has_dropped = false;
+      },
+      [&](const node::DataDropped&) { drops = true; },
+      [&](const bitcask::BatchWritten&) { writes = true; });
   if (drops) {
     member.has_dropped = true;
     view.note_checked("drop_leaves_majority");
-    return judge_drop(view);
+    return check_drop(view);
   }
   member.durable = std::max(member.durable, node.durable_index());
   if (node.raft() == nullptr) return std::nullopt;
@@ -76,15 +75,15 @@ Finding KeptForOthers::observe(const StepView& view) {
                    .bytes = std::max(member.sent.bytes, older + log)};
   }
   member.sends = sends;
-  // While a snapshot or a merge is under way, the node is about to give back what it can.
+  // While a snapshot or a merge is in progress, the node is about to give back what it can.
   if (!node.can_compact() || node.is_compacting() || !store.can_edit()) return std::nullopt;
   // A batch is written at the end of a step, and may begin a segment at which the log can be cut.
   // The node sees that in its next step, at the latest when the batch is durable.
-  if (Finding finding = writes ? std::nullopt : judge_log(view, member)) return finding;
-  return judge_files(view, member);
+  if (Finding finding = writes ? std::nullopt : check_log(view, member)) return finding;
+  return check_files(view, member);
 }
 
-Finding KeptForOthers::judge_log(const StepView& view, const Member& member) {
+Finding KeptForOthers::check_log(const StepView& view, const Member& member) {
   const node::Node& node = *view.state;
   if (node.options().compacts_on_request) return std::nullopt;
   // Until the node knows a leader, log_kept_for_repairs forbids some cuts, and there may be no
@@ -101,7 +100,7 @@ Finding KeptForOthers::judge_log(const StepView& view, const Member& member) {
       fmt::format("{} segments of applied entries in its log, and may keep {}", applied, bound));
 }
 
-Finding KeptForOthers::judge_files(const StepView& view, Member& member) {
+Finding KeptForOthers::check_files(const StepView& view, Member& member) {
   const node::Node& node = *view.state;
   const bitcask::Manifest& manifest = node.store().counted();
   if (member.sends == LogIndex{} || !node.disk_is_settled() ||
@@ -123,7 +122,7 @@ Finding KeptForOthers::judge_files(const StepView& view, Member& member) {
 }
 
 /// With such a message a leader allows a follower to drop its data.
-Finding KeptForOthers::judge_permissions(const StepView& view) const {
+Finding KeptForOthers::check_permissions(const StepView& view) const {
   if (view.role != raft::Role::leader) return std::nullopt;
   for (const node::Send& send : view.sends) {
     if (peek_kind(send.frame) != wire::kKindOf<wire::Behind>) continue;
@@ -137,17 +136,16 @@ Finding KeptForOthers::judge_permissions(const StepView& view) const {
       return answers && members_[id.value - 1].durable >= told->held_index;
     };
     if (view.state->members().holds_for_majority(holds)) continue;
-    return Violation{.property = "drop_leaves_majority",
-                     .kind = ViolationKind::safety,
-                     .sentence = fmt::format("node {} lets node {} drop its data at {}, but no "
-                                             "majority of others answers and has entry {}",
-                                             view.node.value, send.to.value, text_of(view.at),
-                                             told->held_index.value)};
+    return violation_of(
+        "drop_leaves_majority",
+        fmt::format("node {} lets node {} drop its data at {}, but no "
+                    "majority of others answers and has entry {}",
+                    view.node.value, send.to.value, text_of(view.at), told->held_index.value));
   }
   return std::nullopt;
 }
 
-Finding KeptForOthers::judge_drop(const StepView& view) const {
+Finding KeptForOthers::check_drop(const StepView& view) const {
   const LogIndex committed = members_[view.node.value - 1].committed;
   const auto holds = [&](const Member& other) {
     return !other.has_dropped && other.durable >= committed;
@@ -160,11 +158,10 @@ Finding KeptForOthers::judge_drop(const StepView& view) const {
       })) {
     return std::nullopt;
   }
-  return Violation{.property = "drop_leaves_majority",
-                   .kind = ViolationKind::safety,
-                   .sentence = fmt::format(
-                       "node {} drops its data, and only {} others have entry {} (seen at {})",
-                       view.node.value, holders, committed.value, text_of(view.at))};
+  return violation_of(
+      "drop_leaves_majority",
+      fmt::format("node {} drops its data, and only {} others have entry {} (seen at {})",
+                  view.node.value, holders, committed.value, text_of(view.at)));
 }
 
 }  // namespace snowflk::sim

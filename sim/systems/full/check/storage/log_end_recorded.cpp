@@ -30,17 +30,18 @@ std::optional<SkipReason> reason_to_lack_record(const Disk& disk) {
 }  // namespace
 
 void LogEndRecorded::Progress::follow(const StepView& view) {
-  for_each_event(view, Overloaded{[&](const bitcask::BatchWritten& batch) {
-                                    if (batch.count != 0) written = batch.sequence;
-                                  },
-                                  [&](const bitcask::BatchDurable& batch) {
-                                    if (batch.sequence != written) return;
-                                    durable = written;
-                                    if (awaited != 0) return;
-                                    awaited = written;
-                                    awaited_since = view.clock;
-                                  },
-                                  [](const auto&) {}});
+  for_each_event(
+      view,
+      [&](const bitcask::BatchWritten& batch) {
+        if (batch.count != 0) written = batch.sequence;
+      },
+      [&](const bitcask::BatchDurable& batch) {
+        if (batch.sequence != written) return;
+        durable = written;
+        if (awaited != 0) return;
+        awaited = written;
+        awaited_since = view.clock;
+      });
 }
 
 Finding LogEndRecorded::observe(const Host& host, const StepView& view) {
@@ -72,14 +73,13 @@ Finding LogEndRecorded::observe(const Host& host, const StepView& view) {
   if (const auto why = reason_to_lack_record(host.disk)) {
     return view.skip("log_end_recorded", *why);
   }
-  return Violation{.property = "log_end_recorded",
-                   .kind = ViolationKind::safety,
-                   .sentence = fmt::format(
-                       "node {} has not recorded at {} that its batch {} is durable, although {}",
-                       host.id.value, text_of(view.at), needed.sequence,
-                       shuts_down  ? "it has shut down"
-                       : needs_all ? "it is idle"
-                                   : "a second has passed")};
+  return violation_of(
+      "log_end_recorded",
+      fmt::format("node {} has not recorded at {} that its batch {} is durable, although {}",
+                  host.id.value, text_of(view.at), needed.sequence,
+                  shuts_down  ? "it has shut down"
+                  : needs_all ? "it is idle"
+                              : "a second has passed"));
 }
 
 }  // namespace snowflk::sim

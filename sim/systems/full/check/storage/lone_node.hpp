@@ -14,8 +14,8 @@ class LoneNode {
   /// `draw` decides what crashes leave of unsynced data.
   LoneNode(const Host& host, const WorldOptions& world, VirtualTime now, u64 draw);
 
-  /// Goes on from the present state until no snapshot or merge is under way. With `compacts`, it is
-  /// first told to begin both. False: that work is stuck. `schedule`: that of the world.
+  /// Continues from the present state until no snapshot or merge is in progress. With `compacts`,
+  /// it is first told to begin both. False: that work is stuck. `schedule`: that of the world.
   /// REQUIRES: the node runs, and this is the first call.
   bool finish_work(const Schedule& schedule, bool compacts);
   /// Starts, and runs until the node has applied what it knows to be committed, or until its disk

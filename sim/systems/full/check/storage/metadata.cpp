@@ -35,57 +35,50 @@ Finding vote_is_durable(const Host& host, const StepView& view) {
     const auto vote = vote_in(send, view.node);
     if (!vote || has_durable_vote(host.disk, vote->first, vote->second)) continue;
     if (!is_intact(host.disk)) return std::nullopt;
-    return Violation{.property = "vote_once",
-                     .kind = ViolationKind::safety,
-                     .sentence = "node " + text_of(host.id) + " sent its vote of term " +
-                                 std::to_string(vote->first.value) + " at " + text_of(view.at) +
-                                 ", before it was durable"};
+    return violation_of("vote_once", "node " + text_of(host.id) + " sent its vote of term " +
+                                         std::to_string(vote->first.value) + " at " +
+                                         text_of(view.at) + ", before it was durable");
   }
   return std::nullopt;
 }
 
-Finding metadata_in_turn(const Host& host, const bitcask::DiskOp& op, Judged& judged) {
+Finding metadata_in_turn(const Host& host, const bitcask::DiskOp& op, CheckedProperties& checked) {
   const auto* write = std::get_if<bitcask::Write>(&op.action);
   if (write == nullptr || write->file.kind != bitcask::FileKind::meta) return std::nullopt;
   const Disk& disk = host.disk;
   const u64 slot = write->offset / bitcask::kMetaSlotBytes;
   const u64 other = 1 - slot;
-  if (!is_intact(disk)) return judged.skip("metadata_in_turn", SkipReason::damaged_disk);
-  judged.note("metadata_in_turn");
+  if (!is_intact(disk)) return checked.skip("metadata_in_turn", SkipReason::damaged_disk);
+  checked.note("metadata_in_turn");
   if (!disk.is_unsynced(write->file, other * bitcask::kMetaSlotBytes)) return std::nullopt;
   const auto next = bitcask::decode_meta(write->bytes, slot, UINT16_MAX);
   const auto before = meta_in(disk, write->file, other, UINT16_MAX);
   if (!next || !before || before->generation + 1 != next->generation) return std::nullopt;
-  return Violation{.property = "metadata_in_turn",
-                   .kind = ViolationKind::safety,
-                   .sentence = "node " + text_of(host.id) + " wrote generation " +
-                               std::to_string(next->generation) + " to " +
-                               bitcask::file_name(write->file) +
-                               " before the previous one was durable"};
+  return violation_of("metadata_in_turn", "node " + text_of(host.id) + " wrote generation " +
+                                              std::to_string(next->generation) + " to " +
+                                              bitcask::file_name(write->file) +
+                                              " before the previous one was durable");
 }
 
-Finding id_stored_twice(const Host& host, const bitcask::DiskOp& op, Judged& judged) {
+Finding id_stored_twice(const Host& host, const bitcask::DiskOp& op, CheckedProperties& checked) {
   const auto* write = std::get_if<bitcask::Write>(&op.action);
   if (write == nullptr || write->file.kind != bitcask::FileKind::meta) return std::nullopt;
   const Disk& disk = host.disk;
   const bitcask::FileId first{bitcask::FileKind::ids, 0};
   const bitcask::FileId second{bitcask::FileKind::ids, 1};
   if (host.node->raft() == nullptr || !node::knows_ids(host.node->options())) return std::nullopt;
-  if (!is_intact(disk)) return judged.skip("id_stored_twice", SkipReason::damaged_disk);
-  if (host.node->options().first_version < kOldestMinor) judged.note("id_stored_twice");
+  if (!is_intact(disk)) return checked.skip("id_stored_twice", SkipReason::damaged_disk);
+  if (host.node->options().first_version < kOldestMinor) checked.note("id_stored_twice");
   if (disk.has(first) == disk.has(second)) return std::nullopt;
-  std::vector<std::byte> bytes(bitcask::kIdsFileBytes);
-  bytes.resize(disk.peek(disk.has(first) ? first : second, 0, bytes));
-  const auto ids = bitcask::decode_ids(bytes);
+  const auto ids = bitcask::decode_ids(
+      disk.bytes_at(disk.has(first) ? first : second, 0, bitcask::kIdsFileBytes));
   if (!ids || !ids->early) return std::nullopt;
   // The world keeps the ids with which it began, without a file (read_ids()).
   if (full_node(host).directories().own() == bitcask::directory_id(host.id.value)) {
     return std::nullopt;
   }
-  return Violation{
-      .property = "id_stored_twice",
-      .kind = ViolationKind::liveness,
-      .sentence = "node " + text_of(host.id) + " takes part with its id in one file only"};
+  return violation_of("id_stored_twice",
+                      "node " + text_of(host.id) + " takes part with its id in one file only");
 }
 
 bool is_too_new_for(const Host& host, u16 version) {

@@ -5,13 +5,13 @@
 
 namespace snowflk::sim {
 
-Finding patch_restores(const Host& host, const bitcask::DiskOp& op, Judged& judged) {
+Finding patch_restores(const Host& host, const bitcask::DiskOp& op, CheckedProperties& checked) {
   if (full_node(host).store().survey() == nullptr || op.lane != bitcask::Lane::log) {
     return std::nullopt;
   }
   const auto* write = std::get_if<bitcask::Write>(&op.action);
   if (write == nullptr || write->file.kind == bitcask::FileKind::meta) return std::nullopt;
-  judged.note("patch_restores");
+  checked.note("patch_restores");
   std::vector<std::byte> held(write->bytes.size());
   host.disk.peek(write->file, write->offset, held);
   const std::vector<DiskDamage> damages = host.disk.damages();
@@ -27,11 +27,10 @@ Finding patch_restores(const Host& host, const bitcask::DiskOp& op, Judged& judg
              offset < damage.offset + damage.bytes;
     };
     if (std::ranges::any_of(damages, covers)) continue;
-    return Violation{.property = "patch_restores",
-                     .kind = ViolationKind::safety,
-                     .sentence = "a repair of node " + text_of(host.id) + " changed byte " +
-                                 std::to_string(offset) + " of " + bitcask::file_name(write->file) +
-                                 ", which was intact"};
+    return violation_of("patch_restores", "a repair of node " + text_of(host.id) +
+                                              " changed byte " + std::to_string(offset) + " of " +
+                                              bitcask::file_name(write->file) +
+                                              ", which was intact");
   }
   return std::nullopt;
 }

@@ -7,6 +7,6 @@
 namespace snowflk::sim {
 
 /// `op`: what the node asks of its disk next.
-Finding patch_restores(const Host& host, const bitcask::DiskOp& op, Judged& judged);
+Finding patch_restores(const Host& host, const bitcask::DiskOp& op, CheckedProperties& checked);
 
 }  // namespace snowflk::sim

@@ -40,9 +40,8 @@ bool makes_meta_look_old(bitcask::FileId lost, const Disk& disk) {
   if (lost.kind != FileKind::manifest || !disk.has({lost.kind, lost.number + 1})) return false;
   bitcask::MetaSlots slots;
   for (u64 number = 0; number < bitcask::kMetaFiles; ++number) {
-    std::vector<std::byte> bytes(bitcask::kMetaBytes);
-    bytes.resize(disk.peek({FileKind::meta, number}, 0, bytes));
-    bitcask::read_meta_file(bytes, number, slots);
+    bitcask::read_meta_file(disk.bytes_at({FileKind::meta, number}, 0, bitcask::kMetaBytes), number,
+                            slots);
   }
   return bitcask::choose_meta(slots).meta.manifest == lost.number &&
          std::ranges::any_of(slots.slots, [](const auto& file) { return !file[0] && !file[1]; });
@@ -68,7 +67,7 @@ bool explains(const DiskDamage& damage, const bitcask::Rot* rot, const Disk& dis
     return damage.file.kind == FileKind::meta ||
            (damage.kind == DamageKind::lost_file && makes_meta_look_old(damage.file, disk));
   }
-  // A page that is stale only once does not excuse a running node, which reads it again.
+  // A page that is stale only once does not exempt a running node, which reads it again.
   const bool served = rot->rule == bitcask::rules::kReadBack;
   if (served && damage.kind == DamageKind::stale_once && !was_stale_twice(*rot, disk)) return false;
   if (damage.file == rot->file) return true;
@@ -121,7 +120,7 @@ std::string refusal_reason(const World& world, NodeId node) {
   return reason.empty() ? full_node(world, node).store().reason() : std::string{reason};
 }
 
-std::vector<DiskDamage> excuses(const World& world, NodeId node) {
+std::vector<DiskDamage> explaining_damage(const World& world, NodeId node) {
   const Host& host = world.host(node);
   const bitcask::Rot* rot = full_node(host).store().rot();
   if (rot != nullptr && rot->rule == bitcask::rules::kDropped) {
@@ -145,22 +144,20 @@ bool is_outvoted(const World& world, NodeId node) {
   return rot != nullptr && rot->rule == bitcask::rules::kStateDiffers;
 }
 
-Finding unexcused_refusal(const World& world, bool states_may_differ) {
+Finding unexplained_refusal(const World& world, bool states_may_differ) {
   for (u32 id = 1; id <= world.size(); ++id) {
-    if (!refuses(world, NodeId{id}) || !excuses(world, NodeId{id}).empty()) continue;
+    if (!refuses(world, NodeId{id}) || !explaining_damage(world, NodeId{id}).empty()) continue;
     const bitcask::Rot* rot = full_node(world, NodeId{id}).store().rot();
     // With an intact log it starts again soon, or the check of convergence fails.
     const bitcask::Survey* survey = survey_after_removal(world.host(NodeId{id}));
     if (survey != nullptr && survey->log_is_intact) continue;
     if (is_outvoted(world, NodeId{id}) && states_may_differ) continue;
-    return Violation{
-        .property = "refusal_without_rot",
-        .kind = ViolationKind::liveness,
-        .sentence = fmt::format(
-            "node {} refuses to take part, though nothing on its disk was damaged there: "
-            "{} (seen at {})",
-            id, refusal_reason(world, NodeId{id}), text_of(Instant{world.now().value})),
-        .rule = std::string{rot == nullptr ? "metadata" : rot->rule}};
+    return violation_of(
+        "refusal_without_rot",
+        fmt::format("node {} refuses to take part, though nothing on its disk was damaged there: "
+                    "{} (seen at {})",
+                    id, refusal_reason(world, NodeId{id}), text_of(Instant{world.now().value})),
+        std::string{rot == nullptr ? "metadata" : rot->rule});
   }
   return std::nullopt;
 }

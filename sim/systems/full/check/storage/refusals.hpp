@@ -20,10 +20,10 @@ std::string refusal_reason(const World& world, NodeId node);
 bool is_outvoted(const World& world, NodeId node);
 
 /// The damage that can have led to this refusal: that at the place of its disk which the node
-/// names. Empty: the refusal has no excuse. REQUIRES: the node refuses.
-std::vector<DiskDamage> excuses(const World& world, NodeId node);
+/// names. Empty: the refusal has no explanation. REQUIRES: the node refuses.
+std::vector<DiskDamage> explaining_damage(const World& world, NodeId node);
 
 /// A node that refuses although the place that it names was not damaged.
-Finding unexcused_refusal(const World& world, bool states_may_differ);
+Finding unexplained_refusal(const World& world, bool states_may_differ);
 
 }  // namespace snowflk::sim

@@ -16,12 +16,9 @@ namespace {
 constexpr std::size_t kSealedForRepairs = 3;
 constexpr std::size_t kSealedForFollower = 8;
 
-Violation broken_rule(const StepView& view, const char* property, ViolationKind kind,
-                      std::string_view what) {
-  return {
-      .property = property,
-      .kind = kind,
-      .sentence = fmt::format("node {} {} (seen at {})", view.node.value, what, text_of(view.at))};
+Violation broken_rule(const StepView& view, ViolatedProperty property, std::string_view what) {
+  return violation_of(
+      property, fmt::format("node {} {} (seen at {})", view.node.value, what, text_of(view.at)));
 }
 
 template <class T>
@@ -30,7 +27,7 @@ std::optional<T> message_if(Bytes frame) {
   return is_it ? message_in<T>(frame) : std::nullopt;
 }
 
-Finding judge_answer(const StepView& view, Bytes frame) {
+Finding check_snapshot_reply(const StepView& view, Bytes frame) {
   if (const auto reply = message_if<wire::InstallSnapshotReply>(frame);
       reply && !reply->installed) {
     const auto part = message_if<wire::InstallSnapshot>(view.heard);
@@ -38,7 +35,7 @@ Finding judge_answer(const StepView& view, Bytes frame) {
         part && part->term == view.term && part->last_included_index == reply->last_included_index;
     if (answers) view.note_checked("install_keeps_log");
     if (answers && view.log->contains(part->last_included_index, part->last_included_term)) {
-      return broken_rule(view, "install_keeps_log", ViolationKind::safety,
+      return broken_rule(view, "install_keeps_log",
                          "asks for more of a snapshot whose last entry it has");
     }
   }
@@ -46,7 +43,7 @@ Finding judge_answer(const StepView& view, Bytes frame) {
     const auto request = message_if<wire::Rebuild>(view.heard);
     if (request) view.note_checked("rebuilt_up_to_date");
     if (request && request->last_term > reply->last_log_term) {
-      return broken_rule(view, "rebuilt_up_to_date", ViolationKind::safety,
+      return broken_rule(view, "rebuilt_up_to_date",
                          "offers its log to a damaged node of a later term");
     }
   }
@@ -62,9 +59,7 @@ Finding hint_copy_is_used(const StepView& view, const Disk& disk) {
   }
   const bitcask::Rot* rot = view.state->store().rot();
   if (rot == nullptr || rot->file.kind != bitcask::FileKind::hint) return std::nullopt;
-  bool begins = false;
-  for_each_event(view,
-                 Overloaded{[&](const node::Refusing&) { begins = true; }, [](const auto&) {}});
+  const bool begins = has_event<node::Refusing>(view.events);
   const bitcask::FileId copy{bitcask::FileKind::hint_copy, rot->file.number};
   if (!begins || std::ranges::count(view.state->files(), copy, &bitcask::FoundFile::file) == 0) {
     return std::nullopt;
@@ -76,8 +71,7 @@ Finding hint_copy_is_used(const StepView& view, const Disk& disk) {
   if (std::ranges::any_of(disk.damages(), truncates_copy)) {
     return std::nullopt;  // Its size shows that.
   }
-  return broken_rule(view, "hint_copy_is_used", ViolationKind::liveness,
-                     "refuses for a hint whose copy it has not tried");
+  return broken_rule(view, "hint_copy_is_used", "refuses for a hint whose copy it has not tried");
 }
 
 Finding SnapshotRules::observe(const StepView& view) {
@@ -85,7 +79,7 @@ Finding SnapshotRules::observe(const StepView& view) {
   const node::Node& node = *view.state;
   if (node.raft() == nullptr) return std::nullopt;
   for (const node::Send& send : view.sends) {
-    if (Finding finding = judge_answer(view, send.frame)) return finding;
+    if (Finding finding = check_snapshot_reply(view, send.frame)) return finding;
   }
   if (nodes_.size() < view.node.value) nodes_.resize(view.node.value);
   SinceStart& since = nodes_[view.node.value - 1];
@@ -101,23 +95,22 @@ Finding SnapshotRules::after_events(const StepView& view, SinceStart& since) {
   const bitcask::Store& store = view.state->store();
   const node::Options& options = view.state->options();
   bool taken = false;
-  for_each_event(view,
-                 Overloaded{[&](const node::Started&) { since = {.floor = store.floor()}; },
-                            [&](const node::SnapshotTaken&) { taken = true; }, [](const auto&) {}});
+  for_each_event(
+      view, [&](const node::Started&) { since = {.floor = store.floor()}; },
+      [&](const node::SnapshotTaken&) { taken = true; });
   if (!taken) return std::nullopt;
   view.note_checked("log_as_listed");
   const auto in_log = std::ranges::count_if(
       store.manifest().segments, [](const auto& row) { return !row.compacted && !row.doomed; });
   if (store.sealed_segments() >= static_cast<std::size_t>(in_log)) {
-    return broken_rule(view, "log_as_listed", ViolationKind::liveness,
+    return broken_rule(view, "log_as_listed",
                        "counts more segments in its log than its manifest lists");
   }
   const bool must_keep =
       options.repairs && view.state->members().ids().size() > 1 && !since.may_drop;
   if (must_keep) view.note_checked("log_kept_for_repairs");
   if (must_keep && store.floor() > since.floor && store.sealed_segments() < kSealedForRepairs) {
-    return broken_rule(view, "log_kept_for_repairs", ViolationKind::liveness,
-                       "has dropped entries before it knew a leader");
+    return broken_rule(view, "log_kept_for_repairs", "has dropped entries before it knew a leader");
   }
   return std::nullopt;
 }
@@ -153,7 +146,7 @@ Finding SnapshotRules::keeps_log_for_followers(const StepView& view, SinceStart&
     const bool answers = view.clock - progress.last_contact < node.options().election_timeout_max;
     const bool needs = progress.match_index >= before && progress.match_index < floor;
     if (voter != view.node && answers && needs && progress.state != raft::ProgressState::snapshot) {
-      return broken_rule(view, "log_kept_for_followers", ViolationKind::liveness,
+      return broken_rule(view, "log_kept_for_followers",
                          "drops entries that node " + text_of(voter) + " is about to get");
     }
   }

@@ -29,12 +29,10 @@ bool is_large(u64 slot) {
 /// What is wrong with the snapshot, as a clause; empty: nothing.
 std::string flaw_of(const bitcask::Manifest& manifest, const Disk& disk) {
   bitcask::Keydir keys;
-  std::vector<std::byte> bytes;
   std::optional<bitcask::FileId> repeated_in;
   for (const bitcask::ManifestFile& hint : manifest.hints) {
     const bitcask::FileId file{bitcask::FileKind::hint, hint.number};
-    bytes.resize(hint.bytes);
-    bytes.resize(disk.peek(file, 0, bytes));
+    const std::vector<std::byte> bytes = disk.bytes_at(file, 0, hint.bytes);
     bitcask::HintDecoder decoder{hint.number};
     const auto take = [&](Bytes key, u64 place) {
       const auto before =
@@ -68,18 +66,17 @@ std::string flaw_of(const bitcask::Manifest& manifest, const Disk& disk) {
 
 }  // namespace
 
-Finding whole_snapshot(const Host& host, Judged& judged) {
+Finding whole_snapshot(const Host& host, CheckedProperties& checked) {
   if (host.disk.counters().lies != 0 || !host.disk.damages().empty()) {
-    return judged.skip("whole_snapshot", SkipReason::damaged_disk);
+    return checked.skip("whole_snapshot", SkipReason::damaged_disk);
   }
-  judged.note("whole_snapshot");
+  checked.note("whole_snapshot");
   const bitcask::Manifest& manifest = full_node(host).store().counted();
   const std::string flaw = flaw_of(manifest, host.disk);
   if (flaw.empty()) return std::nullopt;
-  return Violation{.property = "whole_snapshot",
-                   .kind = ViolationKind::safety,
-                   .sentence = fmt::format("node {} has taken a snapshot up to entry {}, but {}",
-                                           host.id.value, manifest.snapshot.value, flaw)};
+  return violation_of("whole_snapshot",
+                      fmt::format("node {} has taken a snapshot up to entry {}, but {}",
+                                  host.id.value, manifest.snapshot.value, flaw));
 }
 
 }  // namespace snowflk::sim

@@ -8,6 +8,6 @@
 namespace snowflk::sim {
 
 /// REQUIRES: the node has just reported SnapshotTaken.
-Finding whole_snapshot(const Host& host, Judged& judged);
+Finding whole_snapshot(const Host& host, CheckedProperties& checked);
 
 }  // namespace snowflk::sim

@@ -1,0 +1,58 @@
+// Which properties a run has checked, and why it has not checked the others.
+//
+// A check says so where it makes its comparison, and names a skip reason where it leaves one out. A
+// property counts as checked if that happened once. sim/check/outcomes.hpp reports the result.
+#pragma once
+
+#include <algorithm>
+#include <array>
+#include <optional>
+#include <string_view>
+
+#include "core/base/assert.hpp"
+#include "core/base/describe.hpp"
+#include "core/base/state.hpp"
+#include "core/base/types.hpp"
+#include "sim/base/properties.hpp"
+
+namespace snowflk::sim {
+
+/// The name of a counted property. Another name does not compile.
+struct Property {
+  consteval Property(const char* name)  // NOLINT(google-explicit-constructor)
+      : index(static_cast<std::size_t>(
+            std::ranges::find(kCountedProperties, std::string_view{name}, &PropertyRow::name) -
+            kCountedProperties.begin())) {
+    SNOWFLK_ASSERT(index < kCountedProperties.size());
+  }
+  std::size_t index;
+};
+
+class CheckedProperties {
+ public:
+  void note(Property property) { outcomes_[property.index] = kJudged; }
+  /// The first reason counts. The result lets a check return in the same statement.
+  std::nullopt_t skip(Property property, SkipReason why) {
+    const u32 declared = kCountedProperties[property.index]->counted.skip_reasons;
+    SNOWFLK_ASSERT(
+        (reasons(why) & (declared | reasons(SkipReason::no_case, SkipReason::no_feature))) != 0);
+    if (outcomes_[property.index] == 0) outcomes_[property.index] = static_cast<u8>(why);
+    return std::nullopt;
+  }
+  /// Nothing: it was checked.
+  [[nodiscard]] std::optional<SkipReason> skip_reason_at(std::size_t index) const {
+    return outcomes_[index] == kJudged ? std::nullopt : std::optional{SkipReason{outcomes_[index]}};
+  }
+
+  /// The work of probes on copies, in the unit of work_of().
+  void add_work(u64 work) { work_ += work; }
+  [[nodiscard]] u64 work() const { return work_; }
+
+ private:
+  static constexpr u8 kJudged = 255;
+  std::array<u8, kCountedProperties.size()> outcomes_{};
+  u64 work_ = 0;
+  SNOWFLK_STATE(outcomes_, work_);
+};
+
+}  // namespace snowflk::sim

@@ -1,0 +1,64 @@
+// Runs many seeds on many cores, each in a worker process, so that an assertion or a crash ends one
+// run and not all. Results come back in the order of the seeds.
+//
+// This is only the interface, for the searches. sim/host/workers implements it.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "core/base/describe.hpp"
+#include "core/base/types.hpp"
+
+namespace snowflk::sim {
+
+SNOWFLK_ENUM(RunStatus,
+             finished,   // `text` is what the work returned
+             assertion,  // `text` is the expression, and where it stands
+             crashed     // `text` is the signal or the exit status that ended the process
+);
+
+/// The `text` of a run that an exception of an unknown type has ended.
+inline constexpr const char* kUnknownException = "no exception is thrown (it is no std::exception)";
+
+struct SeedResult {
+  u64 seed = 0;
+  RunStatus status = RunStatus::finished;
+  std::string text;
+};
+
+struct SeedRange {
+  u64 first = 1;
+  u64 last = 1;  // included
+  friend constexpr bool operator==(const SeedRange&, const SeedRange&) = default;
+};
+
+/// Calls `work` for each seed of `range`, in `jobs` worker processes, and `emit` in this process
+/// for each result, in the order of the seeds. Ends early when `emit` returns false, or when
+/// `keep_waiting` does, which is asked a few times a second (it may be empty). Runs in flight are
+/// then abandoned.
+///
+/// Returns false if no process could be started. What `work` changes in memory is lost: it runs in
+/// another process. REQUIRES: range.first <= range.last, jobs >= 1.
+bool run_seeds(SeedRange range, u32 jobs, const std::function<std::string(u64 seed)>& work,
+               const std::function<bool(const SeedResult&)>& emit,
+               const std::function<bool()>& keep_waiting = {});
+
+/// Runs one job in a worker. Returns nothing if no process could be started, or if `keep_waiting`
+/// returned false.
+std::optional<SeedResult> run_isolated(const std::function<std::string()>& work,
+                                       const std::function<bool()>& keep_waiting = {});
+
+/// Zeroed memory that workers share with their parent. It shows how far a worker got before it
+/// died.
+std::shared_ptr<void> shared_memory(std::size_t size);
+
+/// For a worker whose diagnostics nobody needs.
+void discard_stderr();
+
+/// In a worker, it ends the run as an assertion with this text would. Elsewhere it returns.
+void end_run_of_worker(std::string_view text);
+
+}  // namespace snowflk::sim

@@ -1,0 +1,280 @@
+#include "sim/chain/read/compare.hpp"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "core/base/quantity.hpp"
+
+namespace snowflk::sim::chain {
+namespace {
+
+using Json = nlohmann::ordered_json;  // in order, to find the first difference in a line
+
+std::vector<std::string_view> lines_of(std::string_view text) {
+  std::vector<std::string_view> lines;
+  while (!text.empty()) {
+    const std::size_t end = text.find('\n');
+    lines.push_back(text.substr(0, end));
+    text = end == std::string_view::npos ? std::string_view{} : text.substr(end + 1);
+  }
+  return lines;
+}
+
+/// What a short key of a line stands for. All other keys are words already.
+std::string_view meaning_of(std::string_view key) {
+  constexpr std::pair<std::string_view, std::string_view> kMeanings[] = {
+      {"c", "cause"},
+      {"t", "time"},
+      {"n", "node"},
+      {"k", "kind"},
+      {"m", "message"},
+      {"b", "bytes"},
+      {"e", "effects: events"},
+      {"s", "effects: sends"},
+      {"x", "effects: disk"},
+      {"r", "effects: replies"},
+      {"q", "effects: reads"},
+      {"g", "effects: closed"},
+      {"h", "effects: halt"},
+      {"w", "effects: deadline"}};
+  const auto* found = std::ranges::find(kMeanings, key, [](const auto& row) { return row.first; });
+  return found == std::end(kMeanings) ? key : found->second;
+}
+
+std::string short_text(const Json& value) {
+  constexpr std::size_t kShownMax = 60;
+  std::string text = value.is_string() ? value.get<std::string>() : value.dump();
+  if (text.size() > kShownMax) text = text.substr(0, kShownMax) + "...";
+  return text;
+}
+
+/// "[0] append_entries" if the element names its kind, else "[0]".
+std::string element_name(const Json& element, std::size_t place) {
+  for (const char* key : {"k", "m"}) {
+    if (!element.contains(key) || !element[key].is_string()) continue;
+    return fmt::format("[{}] {}", place, element[key].get<std::string>());
+  }
+  return fmt::format("[{}]", place);
+}
+
+/// Two unequal values with the same name. Such steps lead down to the field that differs.
+struct Step {
+  std::string name;
+  const Json* a = nullptr;  // null: this side has no such value
+  const Json* b = nullptr;
+};
+
+std::optional<Step> first_unequal_member(const Json& a, const Json& b) {
+  for (const auto& [key, in_a] : a.items()) {
+    const auto in_b = b.find(key);
+    if (in_b == b.end()) return Step{.name = key, .a = &in_a, .b = nullptr};
+    if (in_a != *in_b) return Step{.name = key, .a = &in_a, .b = &*in_b};
+  }
+  for (const auto& [key, in_b] : b.items()) {
+    if (!a.contains(key)) return Step{.name = key, .a = nullptr, .b = &in_b};
+  }
+  return std::nullopt;
+}
+
+std::optional<Step> first_unequal_element(const Json& a, const Json& b) {
+  for (std::size_t at = 0; at < std::max(a.size(), b.size()); ++at) {
+    const Json* in_a = at < a.size() ? &a[at] : nullptr;
+    const Json* in_b = at < b.size() ? &b[at] : nullptr;
+    if (in_a != nullptr && in_b != nullptr && *in_a == *in_b) continue;
+    return Step{.name = element_name(at < a.size() ? a[at] : b[at], at), .a = in_a, .b = in_b};
+  }
+  return std::nullopt;
+}
+
+/// Goes down to the first field in which the two lines differ.
+Difference first_field(const Json& a, const Json& b) {
+  Difference difference;
+  Step here{.name = {}, .a = &a, .b = &b};
+  while (here.a != nullptr && here.b != nullptr) {
+    std::optional<Step> next;
+    if (here.a->is_object() && here.b->is_object()) {
+      next = first_unequal_member(*here.a, *here.b);
+      if (next && here.a != &a) difference.field += '.';
+      if (next) difference.field += meaning_of(next->name);
+    } else if (here.a->is_array() && here.b->is_array()) {
+      next = first_unequal_element(*here.a, *here.b);
+      if (next) difference.field += next->name;
+    }
+    if (!next) break;
+    here = *next;
+  }
+  difference.a = here.a == nullptr ? "nothing" : short_text(*here.a);
+  difference.b = here.b == nullptr ? "nothing" : short_text(*here.b);
+  return difference;
+}
+
+/// `a` without the members that `b` lacks, at any depth. They are sorted, because builds may list
+/// them in different orders.
+Json common_part(const Json& a, const Json& b) {
+  if (!a.is_object() || !b.is_object()) return a;
+  std::set<std::string> keys;
+  for (const auto& [key, value] : a.items()) {
+    if (b.contains(key)) keys.insert(key);
+  }
+  Json common = Json::object();
+  for (const std::string& key : keys) common[key] = common_part(a.at(key), b.at(key));
+  return common;
+}
+
+/// The event of `line`, with the kind of the message that it delivers.
+std::string describe(std::string_view line) {
+  std::string text = trace_file::describe_event(line);
+  const Json object = Json::parse(line, nullptr, false);
+  if (object.is_object() && object.contains("m") && object["m"].is_string()) {
+    text += " " + object["m"].get<std::string>();
+  }
+  return text;
+}
+
+std::optional<u64> event_of(std::string_view line) {
+  const Json object = Json::parse(line, nullptr, false);
+  const auto id = object.find("i");
+  if (id == object.end() || !id->is_number_unsigned()) return std::nullopt;
+  return id->get<u64>();
+}
+
+/// The lines that hold whole events: every line of a trace, those of a chain file's window.
+std::vector<std::string_view> events_of(const Recording& recording) {
+  std::vector<std::string_view> events = recording.lines;
+  if (recording.is_chain) {
+    std::erase_if(events, [](std::string_view line) {
+      const auto parsed = parse_line(line);
+      return !parsed || !parsed->whole;
+    });
+  }
+  return events;
+}
+
+Difference one_has_ended(std::string_view line, bool a_goes_on) {
+  const std::string what = describe(line);
+  return Difference{.event = event_of(line).value_or(0),
+                    .what = what,
+                    .field = "the run",
+                    .a = a_goes_on ? "goes on" : "has ended",
+                    .b = a_goes_on ? "has ended" : "goes on",
+                    .state_only = false};
+}
+
+}  // namespace
+
+std::expected<Recording, std::string> read_recording(std::string_view text) {
+  Recording recording;
+  recording.lines = lines_of(text);
+  if (recording.lines.empty()) return std::unexpected("the file is empty");
+  recording.header = recording.lines.front();
+  auto identity = trace_file::parse_header(recording.header, kSchema);
+  recording.is_chain = identity.has_value();
+  if (!identity) identity = trace_file::parse_header(recording.header);
+  if (!identity) {
+    return std::unexpected(fmt::format("neither a chain file nor a trace: {}", identity.error()));
+  }
+  recording.identity = *std::move(identity);
+  recording.lines.erase(recording.lines.begin());
+  if (!recording.lines.empty()) {
+    recording.ending = trace_file::parse_ending(recording.lines.back());
+    if (recording.ending) recording.lines.pop_back();
+  }
+  // A run that was cut short may have left a part of its last line.
+  const bool may_be_cut = !recording.is_chain && !recording.ending && !recording.lines.empty();
+  if (may_be_cut && !event_of(recording.lines.back())) recording.lines.pop_back();
+  for (std::size_t at = 0; recording.is_chain && at < recording.lines.size(); ++at) {
+    const bool is_last = at + 1 == recording.lines.size() && !recording.ending;
+    if (parse_line(recording.lines[at])) continue;
+    if (!is_last) return std::unexpected(fmt::format("line {} is no checkpoint", at + 2));
+    recording.lines.pop_back();
+  }
+  return recording;
+}
+
+std::optional<std::string> not_comparable(const Recording& a, const Recording& b) {
+  if (a.is_chain != b.is_chain) return "one is a chain file, the other a trace";
+  if (a.identity.scenario_hash != b.identity.scenario_hash) {
+    return fmt::format("runs of two scenarios: {} (hash {:016x}) and {} (hash {:016x})",
+                       a.identity.scenario, a.identity.scenario_hash, b.identity.scenario,
+                       b.identity.scenario_hash);
+  }
+  if (a.identity.seed != b.identity.seed) {
+    return fmt::format("runs of two seeds: {} and {}", a.identity.seed, b.identity.seed);
+  }
+  const auto options_of = [](std::string_view header) {
+    return Json::parse(header, nullptr, false).value("options", Json{});
+  };
+  // Another build may have more options, or fewer. Those that both have must be equal.
+  const Json in_a = options_of(a.header);
+  const Json in_b = options_of(b.header);
+  const Difference options = first_field(common_part(in_a, in_b), common_part(in_b, in_a));
+  if (options.field.empty()) return std::nullopt;
+  if (a.identity.generator != b.identity.generator) {
+    return fmt::format("runs of two generator versions: {} and {}", a.identity.generator,
+                       b.identity.generator);
+  }
+  return fmt::format("the options that were drawn differ: {} {} and {}", options.field, options.a,
+                     options.b);
+}
+
+std::optional<Parting> parting_of(const Recording& a, const Recording& b, Compared compared) {
+  const auto are_equal = [&](const Line& in_a, const Line& in_b) {
+    return in_a.event == in_b.event && in_a.digest == in_b.digest &&
+           (compared == Compared::effects || in_a.state == in_b.state);
+  };
+  u64 equal_up_to = 0;
+  for (std::size_t at = 0; at < std::max(a.lines.size(), b.lines.size()); ++at) {
+    const auto in_a = at < a.lines.size() ? parse_line(a.lines[at]) : std::nullopt;
+    const auto in_b = at < b.lines.size() ? parse_line(b.lines[at]) : std::nullopt;
+    if (in_a && in_b && are_equal(*in_a, *in_b)) {
+      equal_up_to = in_a->event;
+      continue;
+    }
+    Parting parting;
+    parting.window.first = equal_up_to + 1;
+    parting.window.last = std::max(in_a ? in_a->event : 0, in_b ? in_b->event : 0);
+    // One run was cut short before its next checkpoint: the difference is somewhere before that.
+    if (!in_a || !in_b) parting.window.last = equal_up_to + kEventsPerCheckpoint;
+    // A script may change the state after the last event. Then two checkpoints name the same event.
+    parting.window.first = std::min(parting.window.first, parting.window.last);
+    parting.effects = !in_a || !in_b || in_a->digest != in_b->digest;
+    return parting;
+  }
+  return std::nullopt;
+}
+
+u64 count_events(const Recording& recording) { return events_of(recording).size(); }
+
+std::optional<Difference> difference_of(const Recording& a, const Recording& b, Compared compared) {
+  const std::vector<std::string_view> in_a = events_of(a);
+  const std::vector<std::string_view> in_b = events_of(b);
+  for (std::size_t at = 0; at < std::max(in_a.size(), in_b.size()); ++at) {
+    if (at >= in_b.size()) return one_has_ended(in_a[at], true);
+    if (at >= in_a.size()) return one_has_ended(in_b[at], false);
+    if (in_a[at] == in_b[at]) continue;
+    Json line_a = Json::parse(in_a[at], nullptr, false);
+    Json line_b = Json::parse(in_b[at], nullptr, false);
+    if (compared == Compared::effects && line_a.is_object() && line_b.is_object()) {
+      line_a.erase("state");
+      line_b.erase("state");
+      if (line_a == line_b) continue;
+    }
+    Difference difference = first_field(line_a, line_b);
+    difference.event = event_of(in_a[at]).value_or(0);
+    difference.what = describe(in_a[at]);
+    difference.state_only = difference.field == "state";
+    return difference;
+  }
+  return std::nullopt;
+}
+
+std::string print(const Difference& difference) {
+  return fmt::format("{}: {} {} <> {}", difference.what, difference.field, difference.a,
+                     difference.b);
+}
+
+}  // namespace snowflk::sim::chain

@@ -1,0 +1,89 @@
+#include "sim/check/convergence/quiescence.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include <fmt/format.h>
+
+#include "sim/check/convergence/participants.hpp"
+#include "sim/check/convergence/rules.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+/// What `node` lacks that the leader has, as a message; empty: nothing.
+std::string behind(const World& world, NodeId node, const RaftView& leader) {
+  const auto raft = world.raft(node);
+  if (!world.is_up(node) || !raft) return fmt::format("n{} is not up", node.value);
+  if (world.host(node).comes_back) return fmt::format("n{} is about to stop", node.value);
+  if (raft->term != leader.term) {
+    return fmt::format("n{} is in term {}, the leader in {}", node.value, raft->term.value,
+                       leader.term.value);
+  }
+  if (raft->log->last_index() != leader.log->last_index()) {
+    return fmt::format("the log of n{} ends at {}, the leader's at {}", node.value,
+                       raft->log->last_index().value, leader.log->last_index().value);
+  }
+  if (raft->log->last_term() != leader.log->last_term()) {
+    return fmt::format("the last entry of n{} is of term {}, the leader's of term {}", node.value,
+                       raft->log->last_term().value, leader.log->last_term().value);
+  }
+  if (raft->commit != raft->log->last_index()) {
+    return fmt::format("n{} has committed up to {}, its log ends at {}", node.value,
+                       raft->commit.value, raft->log->last_index().value);
+  }
+  if (world.host(node).node->applied_index() != raft->commit) {
+    return fmt::format("n{} has applied up to {} of {}", node.value,
+                       world.host(node).node->applied_index().value, raft->commit.value);
+  }
+  return {};
+}
+
+/// A node whose disk keeps a fault may lead as long as nothing needs its disk. serves_writes()
+/// checks that the cluster works all the same.
+bool can_lead(const World& world, NodeId leader) {
+  const LastingFault lasting = world.host(leader).lasting;
+  return lasting == LastingFault::none || lasting == LastingFault::disk_full ||
+         lasting == LastingFault::disk_stalled;
+}
+
+/// A former leader may have filled a narrow link for seconds. Its questions wait behind that.
+bool has_backlog(const World& world, NodeId from, NodeId to) {
+  return from != to && world.links().network().busy_until(from, to) >
+                           world.now() + world.options().node.heartbeat_interval;
+}
+
+}  // namespace
+
+std::string why_nodes_not_quiescent(const World& world) {
+  const NodeId leader = world.leader();
+  if (leader.nobody()) return "there is no leader";
+  if (!can_lead(world, leader)) {
+    return fmt::format("the leader, n{}, {}", leader.value, phrase_of(world.host(leader).lasting));
+  }
+  if (!world.members().votes(leader)) {
+    return fmt::format("n{} leads, and is no voter", leader.value);
+  }
+  if (const raft::Raft* raft = world.host(leader).node->raft()) {
+    if (raft->is_changing()) return "a change of the members is under way";
+    if (!raft->transferee().nobody()) return "the leader hands over";
+  }
+  const ConvergenceRules& rules = rules_of(world);
+  const RaftView leading = *world.raft(leader);
+  for (u32 id = 1; id <= world.size(); ++id) {
+    if (auto why = rules.pending_work(world, NodeId{id}, leader); !why.empty()) return why;
+    if (!is_in_core(world, NodeId{id})) continue;
+    if (auto why = behind(world, NodeId{id}, leading); !why.empty()) return why;
+    if (auto why = rules.state_difference(world, NodeId{id}, leader); !why.empty()) return why;
+    if (has_backlog(world, NodeId{id}, leader)) return fmt::format("the link of n{} is full", id);
+  }
+  return {};
+}
+
+std::string why_not_quiescent(const World& world) {
+  std::string why = why_nodes_not_quiescent(world);
+  if (why.empty() && !world.clients().done()) why = "clients still wait for answers";
+  return why;
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,57 @@
+// Extensible Data Notation, as Clojure prints it, read one value at a time.
+//
+// Reads all of EDN that histories use. A tag is read and ignored. Nesting is bounded, so that no
+// input can exhaust the stack.
+#pragma once
+
+#include <expected>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/base/types.hpp"
+#include "sim/history/history_text.hpp"
+
+namespace snowflk::sim {
+
+struct Edn {
+  enum class Kind : u8 { nil, boolean, number, string, keyword, symbol, sequence, map };
+  Kind kind = Kind::nil;
+  std::string text = {};  // of scalar kinds; a keyword without its colon
+  std::vector<Edn> items =
+      {};  // of a sequence (list, vector, set); of a map: key, value, key, value
+  u64 line = 0;
+
+  /// The value under the keyword `name`; null: no such key, or this is not a map.
+  [[nodiscard]] const Edn* find(std::string_view name) const;
+};
+
+class EdnReader {
+ public:
+  static constexpr u32 kDepthMax = 64;
+
+  /// `text` must outlive the reader.
+  explicit EdnReader(std::string_view text) : rest_(text) {}
+  /// Skips whitespace and comments, and returns whether any text remains.
+  bool more();
+  /// The next value. REQUIRES: more().
+  std::expected<Edn, InputError> next();
+  /// The text after the last value.
+  [[nodiscard]] std::string_view rest() const { return rest_; }
+
+ private:
+  using Result = std::expected<Edn, InputError>;
+  Result value(u32 depth);
+  Result list(char close, Edn::Kind kind, u32 depth);
+  Result string();
+  Result dispatch(u32 depth);
+  Edn atom();
+  Edn word(std::size_t size);
+  void advance(std::size_t count);
+  [[nodiscard]] std::unexpected<InputError> wrong(std::string what) const;
+
+  std::string_view rest_;
+  u64 line_ = 1;
+};
+
+}  // namespace snowflk::sim

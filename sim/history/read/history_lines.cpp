@@ -1,0 +1,187 @@
+// Reads the lines of Jepsen and Maelstrom: history.txt, jepsen.log and the log on the console.
+//
+// An event is the columns process, type, f and value, and perhaps an error. The first four are EDN.
+// The error is any text, and may go on in the next lines. A log has its own words before each
+// event, and other messages between the events.
+#include <algorithm>
+
+#include "sim/history/read/history_events.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+constexpr std::string_view kBetweenWords = " \t,";
+
+/// Removes the first word from `text`, and returns it.
+std::string_view take_word(std::string_view& text) {
+  text.remove_prefix(std::min(text.find_first_not_of(kBetweenWords), text.size()));
+  const std::string_view word = text.substr(0, text.find_first_of(kBetweenWords));
+  text.remove_prefix(word.size());
+  return word;
+}
+
+std::string_view take_text_line(std::string_view& text) {
+  const std::string_view line = text.substr(0, text.find('\n'));
+  text.remove_prefix(std::min(line.size() + 1, text.size()));
+  return line;
+}
+
+bool is_process_number(std::string_view word) {
+  if (word.starts_with('-')) word.remove_prefix(1);
+  return !word.empty() && word.find_first_not_of("0123456789") == std::string_view::npos;
+}
+
+bool is_type_keyword(std::string_view word) {
+  return word.starts_with(':') && parse_event_type(word.substr(1));
+}
+
+/// Whether the text begins like an event, also like one that is cut off or misspelt.
+bool begins_like_event(std::string_view text) {
+  const std::string_view process = take_word(text);
+  const std::string_view type = take_word(text);
+  if (is_type_keyword(type)) return true;
+  return is_process_number(process) &&
+         (type.empty() || type.starts_with(':') || parse_event_type(type));
+}
+
+/// The line from the process of its event on, whatever stands before it. Empty: it has no event.
+std::string_view event_within(std::string_view line) {
+  while (true) {
+    std::string_view rest = line;
+    const std::string_view process = take_word(rest);
+    const std::string_view type = take_word(rest);
+    if (type.empty()) return {};
+    if (is_type_keyword(type)) {
+      const bool has_process = is_process_number(process) || process == ":nemesis";
+      return has_process && take_word(rest).starts_with(':') ? line : std::string_view{};
+    }
+    take_word(line);
+  }
+}
+
+/// What follows the name of a logger that writes events. Empty: the line is of another logger.
+std::string_view message_of_event_logger(std::string_view line) {
+  for (std::string_view word = take_word(line); !word.empty(); word = take_word(line)) {
+    if (word.ends_with(':')) word.remove_suffix(1);
+    if (word != "jepsen.util" && word != "jepsen.print") continue;
+    std::string_view after_dash = line;
+    return take_word(after_dash) == "-" ? after_dash : line;
+  }
+  return {};
+}
+
+/// The event of a line among other text. A damaged one counts if it stands where only events do.
+std::string_view event_among_text(std::string_view line) {
+  if (const std::string_view event = event_within(line); !event.empty()) return event;
+  if (const std::string_view message = message_of_event_logger(line); begins_like_event(message)) {
+    return message;
+  }
+  std::string_view rest = line;
+  return is_process_number(take_word(rest)) && rest.starts_with("\t:") ? line : std::string_view{};
+}
+
+/// The first line that is neither blank nor a comment.
+std::string_view first_line_of(std::string_view text) {
+  text = without_first_comments(text);
+  return take_text_line(text);
+}
+
+class LineReader {
+ public:
+  LineReader(bool is_log, SkippedLines& skipped) : is_log_(is_log), skipped_(skipped) {}
+
+  Validity add(std::string_view line, u64 number) {
+    if (line.find_first_not_of(kBetweenWords) == std::string_view::npos) return {};
+    const bool is_comment = without_first_comments(line).empty();
+    if (!is_comment && !is_log_ && !in_error_ && begins_like_event(line)) {
+      return add_columns(line, number);
+    }
+    const std::string_view event = is_comment ? std::string_view{} : event_among_text(line);
+    if (!event.empty()) return add_columns(event, number);
+    if (!is_comment && !is_log_ && !in_error_) {
+      return std::unexpected("expected an event, such as 0 :invoke :write 1");
+    }
+    skipped_.add(number);
+    return {};
+  }
+  History take() { return events_.take(); }
+
+ private:
+  /// Turns the columns into the map that history.edn has for the same event.
+  Validity add_columns(std::string_view text, u64 number) {
+    const std::string_view process = take_word(text);
+    const std::string_view type = take_word(text);
+    if (process.starts_with(':')) {
+      if (process != ":nemesis") skipped_.add(number);
+      in_error_ = std::ranges::count(text, '\t') > 2;  // f, value, and an error
+      return {};
+    }
+    if (parse_event_type(type)) {
+      return std::unexpected("expected a colon before the type of the event");
+    }
+    if (!is_process_number(process)) return std::unexpected("expected the number of a process");
+    if (!is_type_keyword(type)) return std::unexpected("expected :invoke, :ok, :fail or :info");
+    const std::string_view f = take_word(text);
+    if (f.empty()) return std::unexpected("expected :read, :write ... after the type of the event");
+
+    Edn event{.kind = Edn::Kind::map, .text = {}, .items = {}, .line = number};
+    const auto put = [&event](std::string_view name, Edn value) {
+      event.items.push_back({.kind = Edn::Kind::keyword, .text = std::string{name}, .items = {}});
+      event.items.push_back(std::move(value));
+    };
+    for (const auto& [name, word] : {std::pair{"process", process}, {"type", type}, {"f", f}}) {
+      EdnReader reader{word};
+      auto column = reader.more() ? reader.next() : Edn{};
+      if (!column) return std::unexpected(column.error().what);
+      put(name, std::move(*column));
+    }
+    const bool needs_value = type == ":invoke" || type == ":ok";
+    if (EdnReader reader{text}; reader.more()) {
+      auto value = reader.next();
+      if (!value && needs_value) return std::unexpected(value.error().what);
+      if (value) put("value", std::move(*value));
+      if (value) text = reader.rest();
+    }
+    // Jepsen's own events have tabs; without them, these may be words of an error.
+    const std::string_view second = event_within(text);
+    if (!second.empty() && (needs_value || second.contains("\t:"))) {
+      return std::unexpected("expected one event in a line, found two");
+    }
+    in_error_ = !text.empty();
+    return add_edn_event(event, events_, skipped_);
+  }
+
+  bool is_log_;
+  bool in_error_ = false;  // the last event has an error, whose text may go on
+  SkippedLines& skipped_;
+  HistoryEvents events_;
+};
+
+}  // namespace
+
+std::string_view without_first_comments(std::string_view text) {
+  while (true) {
+    text.remove_prefix(std::min(text.find_first_not_of(" \t\n,"), text.size()));
+    if (!text.starts_with(';') && !text.starts_with("# ")) return text;
+    take_text_line(text);
+  }
+}
+
+bool has_jepsen_lines(std::string_view text) {
+  if (begins_like_event(first_line_of(text))) return true;
+  while (!text.empty()) {
+    if (!event_among_text(take_text_line(text)).empty()) return true;
+  }
+  return false;
+}
+
+std::expected<History, InputError> read_jepsen_lines(std::string_view text, SkippedLines& skipped) {
+  LineReader reader{!begins_like_event(first_line_of(text)), skipped};
+  for (u64 number = 1; !text.empty(); ++number) {
+    const Validity valid = reader.add(take_text_line(text), number);
+    if (!valid) return std::unexpected(InputError{.line = number, .what = valid.error()});
+  }
+  return reader.take();
+}
+
+}  // namespace snowflk::sim

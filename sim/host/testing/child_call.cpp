@@ -1,0 +1,90 @@
+#include "sim/host/testing/child_call.hpp"
+
+#include <fcntl.h>
+#include <sys/mman.h>
+#include <sys/resource.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <csignal>
+#include <cstdlib>
+
+#include "core/base/assert.hpp"
+#include "sim/base/workers.hpp"
+#include "sim/host/base/output.hpp"
+#include "sim/host/base/user_code.hpp"
+#include "sim/host/testing/frameworks.hpp"
+
+namespace snowflk::host {
+namespace {
+
+/// The caller's handlers would report the end of this process as that of the test program.
+void detach_from_caller() {
+  for (int signal = 1; signal < NSIG; ++signal) {
+    if (signal != SIGPROF) std::signal(signal, SIG_DFL);  // The runner has just set that one.
+  }
+  sigset_t none;
+  ::sigemptyset(&none);
+  ::pthread_sigmask(SIG_SETMASK, &none, nullptr);
+  ::on_exit([](int status, void*) { ::_exit(status); }, nullptr);
+  const rlimit no_core_files{.rlim_cur = 0, .rlim_max = 0};
+  ::setrlimit(RLIMIT_CORE, &no_core_files);
+  const int nowhere = ::open("/dev/null", O_WRONLY);
+  ::dup2(nowhere, STDOUT_FILENO);
+  ::dup2(nowhere, STDERR_FILENO);
+}
+
+}  // namespace
+
+SimResult result_of(std::string verdict, std::string sentence) {
+  SimResult result;
+  result.verdict = std::move(verdict);
+  result.sentence = std::move(sentence);
+  return result;
+}
+
+SimResult run_in_child(const TestCall& call, const std::function<SimResult(const Target&)>& work) {
+  const auto done = sim::run_isolated([&] {
+    detach_from_caller();
+    intercept_assertions();
+    std::optional<UserCode> code;
+    if (call.type != nullptr) code.emplace(*call.type);
+    if (call.raft != nullptr) code.emplace(*call.raft);
+    watch_user_code_for_library(call.options.endless_after);
+    return encode(work(code ? code->target() : Target{}));
+  });
+  if (!done) return result_of("environment", "no process could be started");
+  if (done->status != sim::RunStatus::finished) {
+    return result_of("environment", "the process of the simulator has ended: " + done->text);
+  }
+  SimResult result;
+  const bool whole = decode(done->text, result);
+  SNOWFLK_ASSERT(whole);
+  return result;
+}
+
+StderrCapture::StderrCapture() : before_(::dup(STDERR_FILENO)), file_(::memfd_create("stderr", 0)) {
+  ::fcntl(file_, F_SETFL, O_APPEND);
+  ::dup2(file_, STDERR_FILENO);
+}
+
+StderrCapture::~StderrCapture() {
+  ::dup2(before_, STDERR_FILENO);
+  ::close(before_);
+  ::close(file_);
+}
+
+std::string StderrCapture::last_lines() const {
+  constexpr off_t kBytesMax = 2000;
+  constexpr int kLinesMax = 4;
+  std::string text(kBytesMax, '\0');
+  const off_t from = std::max<off_t>(::lseek(file_, 0, SEEK_END) - kBytesMax, 0);
+  const ssize_t got = ::pread(file_, text.data(), text.size(), from);
+  text.resize(static_cast<std::size_t>(std::max<ssize_t>(got, 0)));
+  while (text.ends_with('\n')) text.pop_back();
+  while (std::ranges::count(text, '\n') >= kLinesMax) text.erase(0, text.find('\n') + 1);
+  const std::string name = std::string{program_name()} + ": ";
+  return text.starts_with(name) ? text.substr(name.size()) : text;
+}
+
+}  // namespace snowflk::host

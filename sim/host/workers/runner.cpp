@@ -1,0 +1,337 @@
+#include <malloc.h>
+#include <poll.h>
+#include <signal.h>
+#include <sys/mman.h>
+#include <sys/socket.h>
+#include <sys/time.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <csignal>
+#include <cstdlib>
+#include <cstring>
+#include <exception>
+#include <map>
+#include <optional>
+#include <span>
+#include <utility>
+#include <vector>
+
+#include <fcntl.h>
+#include "core/base/assert.hpp"
+#include "sim/base/user/step_marks.hpp"
+#include "sim/base/workers.hpp"
+#include "sim/host/workers/child_process.hpp"
+#include "snowflk/frameworks/hooks.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+/// A signal that comes right before poll(2) is noticed after this time.
+constexpr int kAskAgainMs = 200;
+
+struct Header {
+  u64 seed = 0;
+  u64 status = 0;
+  u64 size = 0;
+};
+static_assert(std::has_unique_object_representations_v<Header>);
+
+/// Repeats `call`, which is read(2) or write(2), until it has transferred all of `bytes`.
+template <class Byte>
+bool transfer_all(auto call, int file, std::span<Byte> bytes) {
+  while (!bytes.empty()) {
+    const ssize_t count = call(file, bytes.data(), bytes.size());
+    if (count < 0 && errno == EINTR) continue;
+    if (count <= 0) return false;
+    bytes = bytes.subspan(static_cast<std::size_t>(count));
+  }
+  return true;
+}
+
+bool write_all(int file, const void* bytes, std::size_t size) {
+  return transfer_all(::write, file, std::span{static_cast<const char*>(bytes), size});
+}
+
+bool read_all(int file, void* bytes, std::size_t size) {
+  return transfer_all(::read, file, std::span{static_cast<char*>(bytes), size});
+}
+
+// ---- In a worker ----------------------------------------------------------------------------
+
+/// What this process works on. It is global because the assertion handler takes no argument of
+/// ours.
+struct Assignment {
+  int results = -1;
+  u64 seed = 0;
+};
+Assignment& assignment() {
+  static Assignment only;
+  return only;
+}
+
+void send_result(RunStatus status, std::string_view text) {
+  const auto& [results, seed] = assignment();
+  const Header header{seed, static_cast<u64>(status), text.size()};
+  const bool sent =
+      write_all(results, &header, sizeof header) && write_all(results, text.data(), text.size());
+  if (!sent) ::_exit(2);  // The parent is gone.
+}
+
+[[noreturn]] void exit_with_assertion(std::string_view text) {
+  send_result(RunStatus::assertion, text);
+  ::_exit(7);
+}
+
+void on_assertion(const AssertInfo& info) {
+  exit_with_assertion(std::string(info.expression) + " (" + info.file + ":" +
+                      std::to_string(info.line) + ")");
+}
+
+/// Comes after each kStepSecondsMax of processor time.
+void on_time_spent(int) {
+  static u64 before = 0;
+  const u64 marks = step_marks();
+  if (marks % 2 == 0 || std::exchange(before, marks) != marks) return;
+  exit_with_assertion("a step of a node ends (sim/host/workers/runner.cpp)");
+}
+
+/// A node that loops within a step ends its run, and not the whole swarm.
+void watch_steps() {
+  // The check of a user's code waits for ten seconds, and names the command.
+  constexpr timeval kStepSecondsMax{.tv_sec = 15, .tv_usec = 0};
+  std::signal(SIGPROF, on_time_spent);
+  const itimerval every{.it_interval = kStepSecondsMax, .it_value = kStepSecondsMax};
+  ::setitimer(ITIMER_PROF, &every, nullptr);
+}
+
+/// The next run needs as much as the last one, and a new page costs a fault.
+void keep_freed_memory() {
+  // NOLINTBEGIN(concurrency-mt-unsafe): a worker has one thread.
+  ::mallopt(M_TRIM_THRESHOLD, 256 << 20);
+  ::mallopt(M_MMAP_THRESHOLD, 16 << 20);
+  // NOLINTEND(concurrency-mt-unsafe)
+}
+
+/// An exception must not leave a worker: it would continue as a second copy of its parent.
+void do_work(const std::function<std::string(u64)>& work, u64 seed) {
+  try {
+    send_result(RunStatus::finished, work(seed));
+  } catch (const std::exception& error) {
+    exit_with_assertion(std::string{"no exception is thrown ("} + error.what() + ")");
+  } catch (...) {
+    const auto message = snowflk::detail::exception_translator()();
+    exit_with_assertion(message ? "an assertion fails at " + *message : kUnknownException);
+  }
+}
+
+[[noreturn]] void work_until_closed(int seeds, int results,
+                                    const std::function<std::string(u64)>& work) {
+  u64& seed = assignment().seed;
+  assignment().results = results;
+  set_assert_handler(on_assertion);
+  watch_steps();
+  keep_freed_memory();
+  while (read_all(seeds, &seed, sizeof seed)) do_work(work, seed);
+  std::quick_exit(0);
+}
+
+// ---- In the parent --------------------------------------------------------------------------
+
+struct Worker {
+  pid_t process = -1;
+  int seeds = -1;    // we write
+  int results = -1;  // we read
+  std::optional<u64> seed;
+};
+
+std::string describe_end(int status) {
+  if (WIFSIGNALED(status)) {
+    const char* const name = ::sigdescr_np(WTERMSIG(status));  // strsignal() is not thread-safe
+    return std::string("signal ") + (name != nullptr ? name : "unknown");
+  }
+  return "exit status " + std::to_string(WEXITSTATUS(status));
+}
+
+/// SIGKILL comes from outside, so the seed is run again. A seed whose process is killed again and
+/// again is the cause itself, for instance because it needs too much memory.
+bool was_killed(int status) { return WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL; }
+constexpr u32 kKillsForgiven = 2;
+
+class Pool {
+ public:
+  Pool(SeedRange range, const std::function<std::string(u64)>& work)
+      : range_(range), work_(work), next_(range.first) {}
+  ~Pool() {
+    for (Worker& worker : workers_) stop(worker);
+  }
+  Pool(const Pool&) = delete;
+  Pool& operator=(const Pool&) = delete;
+
+  bool start(u32 jobs) {
+    for (u32 job = 0; job < jobs; ++job) {
+      workers_.emplace_back();
+      if (!spawn(workers_.back())) return false;
+    }
+    return true;
+  }
+
+  bool run(const std::function<bool(const SeedResult&)>& emit,
+           const std::function<bool()>& keep_waiting) {
+    u64 emitted = range_.first;
+    while (emitted <= range_.last) {
+      if (keep_waiting && !keep_waiting()) return true;
+      for (Worker& worker : workers_) give_seed(worker, emitted);
+      if (!wait_for_results(keep_waiting ? kAskAgainMs : -1)) return false;
+      while (const auto done = done_.extract(emitted)) {
+        if (!emit(done.mapped()) || emitted == range_.last) return true;
+        emitted += 1;
+      }
+    }
+    return true;
+  }
+
+ private:
+  bool spawn(Worker& worker) {
+    int down[2];
+    int up[2];
+    // Unlike a pipe, a socket can be written without SIGPIPE, whatever the caller does on signals.
+    if (::socketpair(AF_UNIX, SOCK_STREAM, 0, down) != 0) return false;
+    if (::pipe(up) != 0) return false;
+    const pid_t parent = ::getpid();
+    const pid_t process = ::fork();
+    if (process < 0) return false;
+    if (process == 0) {
+      exit_with_parent(parent);
+      for (const Worker& other : workers_) {
+        if (other.process > 0) {
+          ::close(other.seeds);
+          ::close(other.results);
+        }
+      }
+      ::close(down[1]);
+      ::close(up[0]);
+      work_until_closed(down[0], up[1], work_);
+    }
+    ::close(down[0]);
+    ::close(up[1]);
+    worker = Worker{.process = process, .seeds = down[1], .results = up[0], .seed = {}};
+    return true;
+  }
+
+  int stop(Worker& worker) {
+    if (worker.process <= 0) return 0;
+    ::shutdown(worker.seeds, SHUT_WR);  // Other children of the caller may have it open.
+    ::close(worker.seeds);
+    if (worker.seed) ::kill(worker.process, SIGKILL);
+    ::close(worker.results);
+    int status = 0;
+    while (::waitpid(worker.process, &status, 0) < 0 && errno == EINTR) {
+    }
+    worker.process = -1;
+    return status;
+  }
+
+  void give_seed(Worker& worker, u64 emitted) {
+    const u64 window = 64 * workers_.size();  // bounds the results that wait for an earlier one
+    if (worker.seed || exhausted_ || next_ - emitted > window) return;
+    assign(worker, next_);
+    if (next_ == range_.last) exhausted_ = true;
+    next_ += 1;
+  }
+
+  static void assign(Worker& worker, u64 seed) {
+    worker.seed = seed;
+    // If the worker has died, take_result() sees that.
+    while (::send(worker.seeds, &seed, sizeof seed, MSG_NOSIGNAL) < 0 && errno == EINTR) {
+    }
+  }
+
+  bool wait_for_results(int wait_max_ms) {
+    std::vector<pollfd> files;
+    files.reserve(workers_.size());
+    for (const Worker& worker : workers_) {
+      files.push_back({.fd = worker.seed ? worker.results : -1, .events = POLLIN, .revents = 0});
+    }
+    if (::poll(files.data(), files.size(), wait_max_ms) < 0) return errno == EINTR;
+    for (std::size_t i = 0; i < files.size(); ++i) {
+      if (files[i].revents == 0) continue;
+      if (!take_result(workers_[i])) return false;
+    }
+    return true;
+  }
+
+  bool take_result(Worker& worker) {
+    SeedResult result{.seed = *worker.seed, .status = RunStatus::crashed, .text = {}};
+    Header header;
+    if (read_all(worker.results, &header, sizeof header)) {
+      SNOWFLK_ASSERT(header.seed == result.seed);
+      result.status = static_cast<RunStatus>(header.status);
+      result.text.resize(header.size);
+      if (!read_all(worker.results, result.text.data(), header.size)) {
+        result.status = RunStatus::crashed;
+      }
+    }
+    worker.seed.reset();
+    bool is_alive = true;
+    if (result.status != RunStatus::finished) {
+      const int status = stop(worker);
+      if (result.status == RunStatus::crashed) result.text = describe_end(status);
+      is_alive = spawn(worker);
+      if (is_alive && was_killed(status) && kills_[result.seed]++ < kKillsForgiven) {
+        assign(worker, result.seed);
+        return true;
+      }
+    }
+    done_.emplace(result.seed, std::move(result));
+    return is_alive;
+  }
+
+  SeedRange range_;
+  const std::function<std::string(u64)>& work_;
+  u64 next_;
+  bool exhausted_ = false;
+  std::vector<Worker> workers_;
+  std::map<u64, SeedResult> done_;
+  std::map<u64, u32> kills_;
+};
+
+}  // namespace
+
+std::optional<SeedResult> run_isolated(const std::function<std::string()>& work,
+                                       const std::function<bool()>& keep_waiting) {
+  std::optional<SeedResult> result;
+  const auto keep = [&](const SeedResult& done) {
+    result = done;
+    return false;
+  };
+  run_seeds({}, 1, [&](u64) { return work(); }, keep, keep_waiting);
+  return result;
+}
+
+std::shared_ptr<void> shared_memory(std::size_t size) {
+  void* memory = ::mmap(nullptr, size, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  SNOWFLK_ASSERT(memory != MAP_FAILED);
+  return {memory, [size](void* mapped) { ::munmap(mapped, size); }};
+}
+
+void discard_stderr() {
+  const int sink = ::open("/dev/null", O_WRONLY);
+  if (sink >= 0) ::dup2(sink, STDERR_FILENO);
+}
+
+void end_run_of_worker(std::string_view text) {
+  if (assignment().results >= 0) exit_with_assertion(text);
+}
+
+bool run_seeds(SeedRange range, u32 jobs, const std::function<std::string(u64 seed)>& work,
+               const std::function<bool(const SeedResult&)>& emit,
+               const std::function<bool()>& keep_waiting) {
+  SNOWFLK_ASSERT(range.first <= range.last);
+  SNOWFLK_ASSERT(jobs >= 1);
+  Pool pool{range, work};
+  return pool.start(jobs) && pool.run(emit, keep_waiting);
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,31 @@
+// Serializes the result that a worker process sends to its parent. Both run the same program and
+// the bytes are never stored, so their layout may change with every build.
+#pragma once
+
+#include <string>
+
+#include "core/base/assert.hpp"
+#include "sim/journal/carry.hpp"
+
+namespace snowflk {
+
+template <class T>
+std::string pack(const T& result) {
+  std::vector<std::byte> bytes;
+  sim::journal::Saver saver{bytes};
+  carry(saver, const_cast<T&>(result));  // A Saver changes nothing.
+  return std::string{as_text(bytes)};
+}
+
+/// REQUIRES: pack<T>() of this program made `bytes`.
+template <class T>
+T unpack(std::string_view bytes) {
+  const node::Options none;
+  sim::journal::Loader loader{as_bytes(bytes), none};
+  T result;
+  carry(loader, result);
+  SNOWFLK_ASSERT(!loader.failed() && loader.ended());
+  return result;
+}
+
+}  // namespace snowflk

@@ -1,0 +1,136 @@
+#include "sim/page/history/history_labels.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <vector>
+
+#include <fmt/format.h>
+
+#include "sim/history/linearizability.hpp"
+
+namespace snowflk::sim::page {
+namespace {
+
+constexpr std::size_t kLabelBytes = 32;  // of one word
+constexpr std::size_t kLabelItems = 13;  // words of a command, or values of a reply
+
+/// The first items, and how many follow. item(at) is the text of one.
+template <class Item>
+std::string listed(std::size_t count, std::string_view between, Item item) {
+  std::string text;
+  for (std::size_t at = 0; at < std::min(count, kLabelItems); ++at) {
+    if (at > 0) text += between;
+    text += item(at);
+  }
+  return count > kLabelItems ? fmt::format("{} and {} more", text, count - kLabelItems) : text;
+}
+
+/// What follows the first line of a reply.
+std::string_view after_line(std::string_view reply) {
+  const std::size_t end = reply.find("\r\n");
+  return end == std::string_view::npos ? std::string_view{} : reply.substr(end + 2);
+}
+
+/// The value, if `reply` begins with one.
+std::optional<std::string_view> value_in(std::string_view reply) {
+  if (!reply.starts_with('$')) return std::nullopt;
+  const auto size = parse_integer(reply.substr(1, reply.find("\r\n") - 1));
+  if (!size || *size < 0) return std::nullopt;
+  return after_line(reply).substr(0, static_cast<std::size_t>(*size));
+}
+
+/// The replies in an array.
+std::vector<std::string_view> items_in(std::string_view array) {
+  std::vector<std::string_view> items;
+  for (std::string_view rest = after_line(array); !rest.empty();) {
+    const auto value = value_in(rest);
+    const std::size_t size =
+        rest.size() - after_line(rest).size() + (value ? value->size() + 2 : 0);
+    items.push_back(rest.substr(0, size));
+    rest.remove_prefix(items.back().size());
+  }
+  return items;
+}
+
+std::string item_label(std::string_view reply) {
+  constexpr std::size_t kErrorBytes = 80;
+  if (const auto value = value_in(reply)) return word_label(*value);
+  if (reply == reply::kNil) return "nil";
+  const std::string text = sim::quoted(reply.substr(1, reply.find("\r\n") - 1), kErrorBytes);
+  return text.substr(1, text.size() - 2);
+}
+
+/// Two replies whose labels are alike, in a form that tells them apart.
+std::string spelled_out(std::string_view reply, std::string_view other) {
+  constexpr std::size_t kBefore = 8;
+  const auto value = value_in(reply);
+  if (!value) {
+    return fmt::format("the {} {}", reply.starts_with(':') ? "integer" : "reply",
+                       reply_label(reply));
+  }
+  const auto differs = std::ranges::mismatch(*value, value_in(other).value_or("")).in1;
+  const auto same = static_cast<std::size_t>(differs - value->begin());
+  const std::size_t from = same - std::min(same, kBefore);
+  const std::string text = sim::quoted(value->substr(from), kLabelBytes);
+  return from == 0 ? text : fmt::format("{} from byte {} on", text, from);
+}
+
+}  // namespace
+
+std::string word_label(std::string_view word) {
+  if (word.size() > kLabelBytes) {
+    const std::string head = sim::quoted(word, kLabelBytes / 4);
+    const std::string tail = sim::quoted(word.substr(word.size() - kLabelBytes / 2), kLabelBytes);
+    return head.substr(0, head.size() - 1) + tail.substr(1);
+  }
+  const bool is_plain = !word.empty() && word != "nil" && std::ranges::all_of(word, [](char c) {
+    return c > ' ' && c < 0x7f && !std::string_view{"\",=[]\\"}.contains(c);
+  });
+  return is_plain ? std::string{word} : sim::quoted(word, kLabelBytes);
+}
+
+std::string command_label(Words words) {
+  return listed(words.size(), " ", [&](std::size_t at) { return word_label(words[at]); });
+}
+
+std::string reply_label(std::string_view reply) {
+  if (reply.empty()) return {};
+  if (!reply.starts_with('*')) return item_label(reply);
+  const auto items = items_in(reply);
+  return "[" + listed(items.size(), ", ", [&](std::size_t at) { return item_label(items[at]); }) +
+         "]";
+}
+
+std::string values_label(const Command& command, const Model& model, bool with_names) {
+  std::vector<std::string_view> keys;
+  for (std::size_t at = 0; at < command.key_count(); ++at) {
+    const bool is_new = keys.size() > kLabelItems || std::ranges::count(keys, command.key(at)) == 0;
+    if (is_new) keys.push_back(command.key(at));
+  }
+  return listed(keys.size(), ", ", [&](std::size_t at) {
+    const auto found = model.map().find(keys[at]);
+    const std::string value = found == model.map().end() ? "nil" : word_label(found->second);
+    return with_names ? word_label(keys[at]) + "=" + value : value;
+  });
+}
+
+std::string mismatch_label(const Command& command, std::string_view expected,
+                           std::string_view got) {
+  std::string key;
+  if (expected.starts_with('*') && got.starts_with('*')) {
+    const auto wanted = items_in(expected);
+    const auto found = items_in(got);
+    const auto [one, other] = std::ranges::mismatch(wanted, found);
+    if (wanted.size() == found.size() && one != wanted.end()) {
+      key = word_label(command.key(static_cast<std::size_t>(one - wanted.begin()))) + "=";
+      expected = *one;
+      got = *other;
+    }
+  }
+  const bool alike = reply_label(expected) == reply_label(got);
+  return fmt::format("expected {0}{1}, got {0}{2}", key,
+                     alike ? spelled_out(expected, got) : reply_label(expected),
+                     alike ? spelled_out(got, expected) : reply_label(got));
+}
+
+}  // namespace snowflk::sim::page

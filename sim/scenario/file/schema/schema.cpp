@@ -1,0 +1,139 @@
+#include "sim/scenario/file/schema/schema.hpp"
+
+#include <string_view>
+
+#include <nlohmann/json.hpp>
+
+#include "core/base/assert.hpp"
+#include "sim/scenario/file/forms.hpp"
+#include "sim/scenario/file/schema/key_tables.hpp"
+#include "sim/scenario/syntax/shapes.hpp"
+#include "sim/scenario/verbs/verbs.hpp"
+
+namespace snowflk::sim::scenario {
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+/// Forms by name, each once, in the order in which they are met.
+using Definitions = Json;
+
+Json schema_of(const ValueShape& shape, Definitions& definitions);
+
+Json pattern(std::string_view regex) { return Json{{"type", "string"}, {"pattern", regex}}; }
+
+Json one_of(const Json& first, const Json& second) {
+  return Json{{"anyOf", Json::array({first, second})}};
+}
+
+Json node_number_or_name(int lowest) {
+  return one_of(Json{{"type", "integer"}, {"minimum", lowest}, {"maximum", 9}},
+                Json{{"type", "string"}, {"minLength", 1}});
+}
+
+// The recursion ends: forms are constants, and reference_to() enters each only once.
+Json map_of(const ValueShape& shape, Definitions& definitions) {
+  return Json{{"type", "object"}, {"additionalProperties", schema_of(*shape.element, definitions)}};
+}
+
+Json list_of(const ValueShape& shape, Definitions& definitions) {
+  return Json{{"type", "array"}, {"items", schema_of(*shape.element, definitions)}};
+}
+
+Json object_of(const Form& form, Definitions& definitions) {
+  Json properties = Json::object();
+  Json required = Json::array();
+  for (const Key& key : form.keys) {
+    Json property = schema_of(key.shape, definitions);
+    property["description"] = key.means;
+    properties[std::string{key.name}] = std::move(property);
+    if (key.required) required.push_back(key.name);
+  }
+  Json object{{"type", "object"}, {"properties", properties}, {"additionalProperties", false}};
+  if (!required.empty()) object["required"] = required;
+  return object;
+}
+
+Json needs(std::string_view key) { return Json{{"required", Json::array({key})}}; }
+
+/// A step has at least one key and at most one verb, and a key stands only beside its verbs.
+void restrict_step(Json& step) {
+  Json verbs = Json::array();
+  for (const VerbRow& row : verb_rows()) verbs.push_back(needs(row.key.name));
+  Json one = verbs;
+  one.push_back(Json{{"not", Json{{"anyOf", verbs}}}});
+  step["minProperties"] = 1;
+  step["oneOf"] = std::move(one);
+  for (const StepKey& key : keys_beside_verbs()) {
+    Json may = Json::array();
+    for (const VerbRow& row : verb_rows()) {
+      if (row.needs.has(key.name) || row.may_have.has(key.name)) may.push_back(needs(row.key.name));
+    }
+    step["dependentSchemas"][std::string{key.name}] = Json{{"anyOf", std::move(may)}};
+  }
+}
+
+Json reference_to(const Form& form, Definitions& definitions) {
+  const std::string name = definition_name(form.name);
+  if (!definitions.contains(name)) {
+    definitions[name] = nullptr;  // Reserves its place before the forms that it refers to.
+    Json object = object_of(form, definitions);
+    if (&form == &step_form()) restrict_step(object);
+    definitions[name] = std::move(object);
+  }
+  return Json{{"$ref", "#/$defs/" + name}};
+}
+
+Json words_of(const ValueShape& shape) { return Json{{"enum", shape.words}}; }
+
+Json schema_of(const ValueShape& shape, Definitions& definitions) {
+  switch (shape.kind) {
+    case Kind::text:
+    case Kind::file: return Json{{"type", "string"}};
+    case Kind::digits: return pattern("^[01]*$");
+    case Kind::boolean: return Json{{"type", "boolean"}};
+    case Kind::integer:
+      return Json{{"type", "integer"}, {"minimum", shape.low}, {"maximum", shape.high}};
+    case Kind::duration: return pattern("^[0-9]+(\\.[0-9]+)?(ns|us|ms|s|m|h)$");
+    case Kind::share:
+      return pattern(
+          "^([0-9]+/[0-9]+|0(\\.[0-9]+)?|1(\\.0+)?|(100(\\.0+)?|[0-9]{1,2}(\\.[0-9]+)?)%)$");
+    case Kind::word: return words_of(shape);
+    case Kind::scalar:
+      return Json{{"type", {"string", "integer", "null", "object"}},
+                  {"anyOf", Json::array({Json{{"required", Json::array({"hex"})}},
+                                         Json{{"required", Json::array({"text", "padded_to"})}}})}};
+    case Kind::any: return Json::object();
+    case Kind::voter: return node_number_or_name(0);
+    case Kind::node:
+    case Kind::member:
+    case Kind::place: return node_number_or_name(1);
+    case Kind::link: return pattern("^[^ ].*->.*[^ ]$");
+    case Kind::form: return reference_to(*shape.form, definitions);
+    case Kind::list: return list_of(shape, definitions);
+    case Kind::some:
+      return one_of(schema_of(*shape.element, definitions), list_of(shape, definitions));
+    case Kind::of_all:
+      return one_of(schema_of(*shape.element, definitions), map_of(shape, definitions));
+    case Kind::by_node:
+    case Kind::by_name:
+    case Kind::by_field:
+    case Kind::by_reply: return map_of(shape, definitions);
+    case Kind::condition: return one_of(words_of(shape), reference_to(*shape.form, definitions));
+  }
+  SNOWFLK_ASSERT(false);
+  return {};
+}
+
+}  // namespace
+
+std::string schema() {
+  Definitions definitions;
+  Json root{{"$schema", "https://json-schema.org/draft/2020-12/schema"},
+            {"title", "A snowflk scenario"}};
+  root.update(object_of(scenario_form(), definitions));
+  root["$defs"] = std::move(definitions);
+  return root.dump(2) + "\n";
+}
+
+}  // namespace snowflk::sim::scenario

@@ -1,0 +1,85 @@
+#include "sim/systems/full/check/node/leadership.hpp"
+
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "core/node/node.hpp"
+#include "sim/base/frames_seen.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+/// In bytes of payload. A log with less space than this counts as full.
+constexpr u64 kFreeBytesMin = 4096;
+
+}  // namespace
+
+Finding OrderlyTransfers::observe(const StepView& view) {
+  if (view.role != raft::Role::leader) return std::nullopt;
+  const raft::Raft& raft = *view.raft;
+  const NodeId target = raft.transferee();
+  if (target.nobody()) return std::nullopt;
+  view.note_checked("orderly_transfers");
+  for (const node::Send& send : view.sends) {
+    if (peek_kind(send.frame) != wire::kKindOf<raft::TimeoutNow> || send.to != target) continue;
+    if (raft.progress(target).match_index == raft.log().last_index()) continue;
+    return violation_in(
+        view, "orderly_transfers",
+        "hands over to node " + text_of(target) + ", which lacks entries of its log");
+  }
+  Instant& begun = begun_[view.node.value - 1];
+  bool appends = false;
+  for_each_event(
+      view,
+      [&](const raft::EntriesAppended& entries) {
+        appends = appends || view.log->entry(entries.first).kind == raft::EntryKind::command;
+      },
+      [&](const raft::TransferBegun&) {
+        appends = false;
+        begun = view.clock;
+      });
+  if (view.deadline > begun + raft.options().election_timeout_max) {
+    return violation_in(view, "orderly_transfers", "does not give up its transfer in time");
+  }
+  if (!appends) return std::nullopt;
+  return violation_in(view, "orderly_transfers", "takes a write while it hands over");
+}
+
+Finding removed_stays_out(const StepView& view) {
+  if (view.log == nullptr) return std::nullopt;
+  if (!has_event<raft::PreVoteStarted>(view.events)) return std::nullopt;
+  view.note_checked("removed_stays_out");
+  if (view.state->directories().is_removed()) {
+    return violation_in(view, "removed_stays_out",
+                        "asks for votes, though it knows of its removal");
+  }
+  const raft::Raft& raft = *view.raft;
+  const raft::Configuration& members = raft.configuration();
+  if (members.votes(view.node) || (!members.has(view.node) && raft.is_changing())) return {};
+  // Only a starting log can make a voter a learner. The node is needed until that is committed.
+  const bool is_initial_member = !view.state->options().joins;
+  if (is_initial_member && members.has(view.node) && raft.configuration_index() > view.commit)
+    return {};
+  return violation_in(view, "removed_stays_out", "asks for votes, though it is no voter");
+}
+
+// A leader may run out of space at the end of a step, when the next batch is made. So it has one
+// more step to react.
+Finding LeaderHasRoom::observe(const StepView& view) {
+  const raft::Raft* raft = view.raft;
+  const bool leads = raft != nullptr && raft->role() == raft::Role::leader;
+  const bool full = leads && view.state->store().out_of_space(kFreeBytesMin) &&
+                    !raft->configuration().is_only_voter(view.node);
+  const bool before = std::exchange(was_full_[view.node.value - 1], full);
+  if (full || (leads && view.state->store().lacks_space())) {
+    view.note_checked("leader_has_room");
+  }
+  if (!full || !before) return std::nullopt;
+  return violation_of(
+      "leader_has_room",
+      fmt::format("node {} still leads, but has no room for another entry at {}, in term {}",
+                  view.node.value, text_of(view.at), view.term.value));
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,121 @@
+#include "sim/systems/full/probes/quiescent_cluster.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "core/node/membership/member_directories.hpp"
+#include "sim/systems/full/node/full_node.hpp"
+#include "sim/systems/full/probes/idling.hpp"
+#include "sim/systems/full/probes/leftovers.hpp"
+#include "sim/systems/full/probes/little_room.hpp"
+#include "sim/systems/full/probes/memory.hpp"
+#include "sim/systems/full/probes/older_programs.hpp"
+#include "sim/systems/full/probes/quiescent_probe.hpp"
+#include "sim/systems/full/probes/repair_in_place.hpp"
+#include "sim/systems/full/probes/request_cost.hpp"
+#include "sim/systems/full/probes/restart.hpp"
+#include "sim/systems/full/probes/timely_expiry.hpp"
+#include "sim/systems/full/probes/whole_scan.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+constexpr Duration kReconnecting = seconds(30);
+
+/// A node may notice late that a peer has lost its power, and connects to it only then.
+bool serves_again(QuiescentProbe& probe, NodeId node) {
+  const World& world = probe.world();
+  const VirtualTime end = world.now() + kReconnecting;
+  while (world.now() < end && !probe.violation()) {
+    // A user's type refuses this write by itself, also without a leader.
+    if (probe.ask(node, kProbeWrite)) {
+      const raft::Raft* const raft = world.host(node).node->raft();
+      if (raft != nullptr && !raft->leader().nobody()) return true;
+    }
+    probe.run_for(probe.heartbeat());
+  }
+  return false;
+}
+
+void finish_requests(QuiescentProbe& probe) {
+  const World& world = probe.world();
+  // Nodes that wait to be added introduce themselves all the time, and one that is down or cut
+  // off may not know of its removal.
+  for (const NodeId node : world.nodes()) {
+    const bool is_removed = world.is_up(node) && full_node(world, node).directories().is_removed();
+    if (world.members().has(node) || is_removed) continue;
+    if (world.is_left_out(node)) {
+      probe.controls().crash(node, CrashKind::process);
+    } else {
+      probe.controls().leave_out(node, LastingFault::down);
+    }
+  }
+  for (const NodeId node : world.member_ids()) {
+    probe.expect(serves_again(probe, node), fmt::format("n{} takes no write", node.value));
+  }
+  // By then each request was answered or refused, and the last batch has its sync marker.
+  const i64 repairs = probe.options().repairs ? limits::kRepairWaitTimeouts + 1 : 0;
+  probe.run_for(std::max({probe.options().request_timeout, probe.options().park_timeout,
+                          probe.options().election_timeout_max * repairs}));
+}
+
+/// A message from before an upgrade looks like a downgrade. Its sender then gets no entries until
+/// it has answered the next heartbeat.
+void finish_old_messages(QuiescentProbe& probe) {
+  const World& world = probe.world();
+  if (world.options().faults.upgrade_every == Duration{0}) return;
+  VirtualTime last = world.now();
+  for (const Pending& pending : world.schedule().in_order()) {
+    if (pending.kind == EventKind::datagram) last = pending.at;
+  }
+  probe.run_for(last - world.now() + probe.heartbeat() * 2);
+}
+
+void await_state_comparison(QuiescentProbe& probe) {
+  const World& world = probe.world();
+  // A node stores the end of a suspected divergence, which takes a comparison of all keys.
+  const auto is_in_doubt = [&](NodeId id) {
+    return full_node(world, id).directories().doubt() != 0;
+  };
+  probe.expect(probe.wait(world.options().converge_within,
+                          [&] { return std::ranges::none_of(world.member_ids(), is_in_doubt); }),
+               "the state of a node stays in doubt");
+  probe.run_for(kSettling);
+}
+
+}  // namespace
+
+void skip_quiescent_probes(SkipReason why, CheckedProperties& checked) {
+  constexpr Property kProbed[] = {"rest",   "space_at_rest", "same_knowledge", "repair_in_place",
+                                  "memory", "little_room",   "timely_expiry",  "whole_scan"};
+  for (const Property property : kProbed) checked.skip(property, why);
+}
+
+Finding probe_quiescent_cluster(const World& world, Checks& checks) {
+  QuiescentProbe probe{world, checks};
+  finish_old_messages(probe);
+  finish_requests(probe);
+  if (!probe.finding()) probe.keep(check_expiry(probe));
+  await_state_comparison(probe);
+  keeps_nothing(probe);
+  keeps_older_programs_out(probe);
+  for (const NodeId node : probe.world().member_ids()) stays_small(probe, node);
+  idles_cheaply(probe);
+  answers_cheaply(probe);
+  keeps_nothing(probe);
+  if (probe.bounds_apply()) probe.keep(check_scan(probe));
+  if (probe.bounds_apply()) {
+    probe.checked().note("rest");
+    probe.checked().note("memory");
+    probe.keep(check_memory(probe.world()));
+  }
+  if (probe.bounds_apply()) probe.keep(check_little_room(probe));
+  if (probe.bounds_apply()) probe.keep(check_restart(probe));
+  if (probe.bounds_apply()) probe.keep(check_repair_in_place(probe));
+  if (probe.options().compacts) gives_space_back(probe);
+  if (probe.found_damage()) skip_quiescent_probes(SkipReason::damaged_disk, probe.checked());
+  return probe.finding() ? probe.finding() : probe.violation();
+}
+
+}  // namespace snowflk::sim

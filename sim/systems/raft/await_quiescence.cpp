@@ -1,0 +1,66 @@
+#include "sim/systems/raft/await_quiescence.hpp"
+
+#include <fmt/format.h>
+
+#include "sim/check/convergence/certificate.hpp"
+#include "sim/check/convergence/participants.hpp"
+#include "sim/check/convergence/quiescence.hpp"
+#include "sim/check/convergence/rules.hpp"
+#include "sim/systems/raft/raft_checks.hpp"
+
+namespace snowflk::sim::scenario {
+
+std::string why_not_converged(const RunState& run) {
+  std::string why = why_not_quiescent(run.world);
+  if (why.empty() && !all_answered(run)) why = "a proposal of the script has no answer";
+  return why;
+}
+
+bool await_quiescence(RunState& run, VirtualTime limit) {
+  // why_not_quiescent() looks at every node and log, which costs too much to do after each event.
+  constexpr Duration kPause = milliseconds(20);
+  while (!why_not_converged(run).empty()) {
+    const bool possible = majority_is_possible(run.world);
+    if (!possible && all_have_started(run.world)) return true;
+    if (run.world.now() >= limit) {
+      if (!possible || run.world.options().safety_only) return true;
+      return fails_to_converge(run, why_not_converged(run));
+    }
+    if (!run.run_for(kPause)) return false;
+    if (!rules_of(run.world).intervene(run)) return false;
+  }
+  return true;
+}
+
+bool has_certificate(RunState& run) {
+  CheckedProperties& checked = run.checks->checked();
+  checked.skip("convergence", SkipReason::no_majority);
+  checked.skip("serving", SkipReason::no_majority);
+  const Certificate certificate = certify(run.world, committed_log_of(*run.checks));
+  const auto why = why_invalid(certificate, run.world, committed_log_of(*run.checks));
+  if (!why) {
+    run.excuse = print(certificate);
+    run.say(run.excuse);
+  } else if (run.world.options().safety_only) {
+    run.say(fmt::format("no majority takes part, which is allowed beyond the bounds: {}", *why));
+  } else {
+    run.fail(ViolationKind::liveness, "convergence",
+             fmt::format("no majority takes part, and the damage does not explain it: {}", *why));
+    run.violation->rule = "no-majority";
+  }
+  return !run.violation;
+}
+
+void report_quiescence(RunState& run) {
+  if (!run.world.options().safety_only) run.checks->checked().note("convergence");
+  const NodeId leader = run.world.leader();
+  const RaftView raft = *run.world.raft(leader);
+  const u32 core = core_size(run.world);
+  const std::string whose =
+      core == run.world.member_ids().size() ? "all" : fmt::format("the other {}", core);
+  run.say(fmt::format("all is at rest: {} leads term {}, {} logs end at {} and are committed",
+                      run.bindings.print(leader), raft.term.value, whose,
+                      raft.log->last_index().value));
+}
+
+}  // namespace snowflk::sim::scenario

@@ -1,0 +1,34 @@
+// The arguments that `sim shrink` and `sim explain` share.
+#pragma once
+
+#include <CLI/CLI.hpp>
+
+#include "sim/host/run/failed_run.hpp"
+#include "tools/cli/base/overwriting.hpp"
+
+namespace snowflk::host::cli {
+
+struct FailureArguments {
+  std::string file;
+  std::string seed;
+  std::string page;
+  unsigned jobs = 1;
+  bool json = false;
+
+  /// Adds the options that name the failed run.
+  void add_input_options(CLI::App& command) {
+    command.add_option("FILE", file, "The trace that a failed run left, or a scenario that fails")
+        ->required();
+    command.add_option("--seed", seed, "The seed that fails, if FILE is a scenario");
+  }
+
+  /// Checks the paths of --page and of --out, and loads the run.
+  [[nodiscard]] OrExit<FailedRun> load(const Target& target, const std::string& out = {}) const {
+    const auto conflict = overwriting({{"--out", out}, {"--page", page}}, file);
+    if (conflict) return std::unexpected(refuse(*conflict));
+    if (page != "-") return load_failed_run(target, file, seed);
+    return usage_error("--page: expected a file, found -: standard output has the result");
+  }
+};
+
+}  // namespace snowflk::host::cli
