@@ -201,6 +201,10 @@ std::optional<std::string> invalid(const WorldOptions& options) {
   }
   if (options.disk.weak_nodes > options.nodes) return "weak_nodes is more than nodes";
   if (auto why = options.system->unsupported_option(options)) return why;
+  for (const FaultRow& row : kFaultRows) {
+    if (options.faults.*row.every == Duration{0} || options.system->supports(row.kind)) continue;
+    return "the system under test does not support the fault " + std::string{name_of(row.kind)};
+  }
   if (auto why = invalid_network(options.network)) return why;
   if (auto why = invalid_disk(options.disk)) return why;
   if (auto why = invalid_faults(options.faults)) return why;

@@ -13,6 +13,7 @@
 
 #include "sim/base/fault_words.hpp"
 #include "sim/base/history.hpp"
+#include "sim/base/modes.hpp"
 #include "sim/base/options.hpp"
 #include "sim/base/random.hpp"
 #include "sim/base/script_rules.hpp"
@@ -29,7 +30,6 @@ struct FaultEffect;
 struct LeftOut;
 struct Scope;
 struct Violation;
-enum class Mode : u8;
 enum class PropertyFamily : u8;
 namespace hunt {
 class Coverage;
@@ -181,10 +181,8 @@ class System : public ScriptRules {
 
 // sim/systems/registry.cpp defines the following.
 
-/// The system that runs `user_code`. For null, that is our full node or, if `raft_only`, our Raft.
-const System& system_of(const AnyProtocol* user_code, bool raft_only = false);
-/// The system that runs `user_code` in worlds of this mode.
-const System& system_of(const AnyProtocol* user_code, Mode mode);
+/// The system that runs `user_code`. For null, it is that of the mode.
+const System& system_of(const AnyProtocol* user_code, Mode mode = Mode::swarm);
 
 /// An error message if the simulator cannot run `user_code`.
 std::optional<std::string> invalid(const AnyProtocol& user_code);

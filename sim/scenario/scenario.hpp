@@ -46,10 +46,7 @@ struct Scenario {
   Value file;                            // checked; options_of() applies its options
   u64 hash = 0;                          // of the file's bytes
 
-  /// Depends on the kind of node: the file format selects Raft-only nodes by the mode.
-  [[nodiscard]] const System& system() const {
-    return system_of(user_code, mode == Mode::protocol);
-  }
+  [[nodiscard]] const System& system() const { return system_of(user_code, mode); }
   /// Whether all that the script does not drive by hand happens at once after each step.
   [[nodiscard]] bool comes_to_rest() const { return recorded || rest_after_steps; }
 };

@@ -108,8 +108,7 @@ constexpr std::string_view kTied[] = {"garbage_ppm",
                                       "power_trials_ppm",
                                       "connection_trial",
                                       "colliding_keys",
-                                      "records_log_end",
-                                      "damaged_range_every_ns"};
+                                      "records_log_end"};
 
 /// An option of any type as a number.
 struct Option {
@@ -136,9 +135,18 @@ std::vector<Option> list_of(const WorldOptions& options) {
   return list;
 }
 
+/// Frozen generators use these ranges, so they must not enable a class that was added after them.
+bool is_newer_fault(std::string_view option) {
+  return std::ranges::any_of(kFaultRows, [&](const FaultRow& row) {
+    return row.kind >= FaultClass::damaged_range &&
+           option == std::string{name_of(row.kind)} + "_every_ns";
+  });
+}
+
 std::optional<Range> range_of(const Option& option) {
   const std::string_view name = option.name;
   if (std::ranges::count(kTied, name) != 0) return std::nullopt;
+  if (is_newer_fault(name)) return std::nullopt;
   for (const Range& range : kRanges) {
     if (range.option == name) return range;
   }

@@ -28,8 +28,7 @@ void upgrade_type(u64 seed, WorldOptions& options) {
 }  // namespace
 
 bool draws(u32 generator, Mode mode) {
-  if (mode == Mode::protocol && generator < 11) return false;
-  return generator <= kGeneratorVersion && generator >= (mode == Mode::swarm ? 1U : 2U);
+  return row_of(mode).first_generator <= generator && generator <= kGeneratorVersion;
 }
 
 WorldOptions swarm_options(u64 seed, u32 generator, Mode mode, const machine::Type& type) {
@@ -37,6 +36,7 @@ WorldOptions swarm_options(u64 seed, u32 generator, Mode mode, const machine::Ty
   WorldOptions options;
   options.seed = seed;
   options.type = &type;
+  options.system = &row_of(mode).system();
   pin_bounds(options.node);
   switch (mode) {
     case Mode::lite: swarm::draw_lite(generator, options); break;
@@ -45,7 +45,8 @@ WorldOptions swarm_options(u64 seed, u32 generator, Mode mode, const machine::Ty
       swarm::draw_by_table(generator, options);
       swarm::draw_beyond(generator, options);
       break;
-    case Mode::protocol: swarm::draw_protocol(options); break;
+    case Mode::protocol:
+    default: swarm::draw_protocol(options); break;
   }
   if (type.newest_version() > 1) upgrade_type(seed, options);
   SNOWFLK_ASSERT(!invalid(options));

@@ -7,24 +7,13 @@
 // are healed.
 #pragma once
 
-#include <array>
-
-#include "core/base/describe.hpp"
+#include "sim/base/modes.hpp"
 #include "sim/base/options.hpp"
 #include "sim/base/random.hpp"
 
 namespace snowflk::sim {
 
-SNOWFLK_ENUM(Mode,
-             lite,     // small worlds, few and mild faults: 100,000 seeds are cheap
-             swarm,    // every fault, within the bounds that a cluster must recover from
-             beyond,   // beyond those bounds: the cluster must stay safe, but need not recover
-             protocol  // protocol nodes in place of whole ones, with many elections
-);
-inline constexpr std::array kModes{Mode::lite, Mode::swarm, Mode::beyond, Mode::protocol};
-
-/// Whether that generator version has the mode: `swarm` exists since version 1, `protocol`
-/// since 11, and the others since 2.
+/// Whether that generator version has the mode.
 bool draws(u32 generator, Mode mode);
 
 /// Returns valid options. Equal arguments give equal options, also in every later build. REQUIRES:

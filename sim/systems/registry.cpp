@@ -1,6 +1,4 @@
-// Chooses the system under test. This is the only file that knows all of them.
-#include "sim/swarm/swarm.hpp"
-#include "sim/systems/raft_only/raft_only_system.hpp"
+// Chooses the system under test: by the user's code, or else by the mode (sim/base/modes.hpp).
 #include "sim/systems/user_raft/user_raft_system.hpp"
 #include "sim/systems/user_store/store_system.hpp"
 #include "snowflk/protocol.hpp"
@@ -14,13 +12,8 @@ const UserSystem& user_system_of(const AnyProtocol& code) {
 
 }  // namespace
 
-const System& system_of(const AnyProtocol* user_code, bool raft_only) {
-  if (user_code != nullptr) return user_system_of(*user_code);
-  return raft_only ? raft_only_system() : full_system();
-}
-
 const System& system_of(const AnyProtocol* user_code, Mode mode) {
-  return system_of(user_code, mode == Mode::protocol);
+  return user_code != nullptr ? user_system_of(*user_code) : row_of(mode).system();
 }
 
 std::optional<std::string> invalid(const AnyProtocol& user_code) {

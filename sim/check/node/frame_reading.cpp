@@ -35,8 +35,9 @@ std::optional<Violation> misread(NodeId node, const FrameDelivered& frame,
   }
   if (frame.foreign) {
     const std::string news = "of a kind that the reader does not know";
-    if (fault != wire::FrameFault::kind)
+    if (fault != wire::FrameFault::kind) {
       return broken({"foreign_frame", ViolationKind::safety}, news);
+    }
     if (frame.channel == node::Channel::datagram || !wire::ends_stream(*fault)) return std::nullopt;
     return broken({"foreign_frame", ViolationKind::liveness}, news, " and closed the stream");
   }

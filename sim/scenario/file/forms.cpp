@@ -9,6 +9,7 @@
 #include "core/base/assert.hpp"
 #include "core/base/quantity.hpp"
 #include "core/node/api/events.hpp"
+#include "sim/base/modes.hpp"
 #include "sim/base/random.hpp"
 #include "sim/base/releases.hpp"
 #include "sim/scenario/file/defaults.hpp"
@@ -185,7 +186,7 @@ const Form& scenario_form() {
           {"seed", integer_shape(0, INT64_MAX),
            "The seed when the command line gives none; 1 if left out"},
           {"swarm", kBoolean, "The seed draws all options that this file does not set"},
-          {"mode", word_shape(kModeWords),
+          {"mode", word_shape(kModeNames),
            "What a swarm draws: few and mild faults in small clusters (lite); all faults that a "
            "cluster must recover from (swarm); or more than that, where only safety is checked "
            "(beyond). With protocol, the nodes run Raft alone, also without a swarm. swarm if left "

@@ -35,8 +35,6 @@ inline constexpr std::array<std::string_view, 3> kConditionWords{"leader", "answ
 /// Effects at which a node may be made to crash: "before sync", "after request_vote_reply".
 std::span<const std::string_view> moment_words();
 
-inline constexpr std::array<std::string_view, 4> kModeWords{"lite", "swarm", "beyond", "protocol"};
-
 inline constexpr std::array<std::string_view, 4> kVerdictWords{"pass", "safety", "liveness",
                                                                "linearizability"};
 

@@ -68,7 +68,6 @@ void draw_proposals(Prng& prng, Duration chaos, WorkloadOptions& workload) {
 // have them as constants.
 void draw_protocol(WorldOptions& options) {
   Prng prng = stream_of(options.seed, 0, Stream::swarm_protocol);
-  options.system = &system_of(nullptr, true);
   constexpr u32 kSizes[] = {3, 3, 3, 3, 3, 3, 3, 5, 5, 5, 5, 5, 4, 2, 1, 7};
   options.nodes = kSizes[prng.below(std::size(kSizes))];
   options.chaos = octaves(prng, seconds(4), seconds(15));

@@ -23,6 +23,13 @@ void find_difference(const Group& given, const Group& possible, std::string& fou
 
 }  // namespace
 
+std::optional<Mode> LightSystem::fixed_mode() const {
+  for (const ModeRow& row : kModeRows) {
+    if (&row.system() == this) return mode_named(row.name);
+  }
+  return Mode::protocol;  // for a user's code
+}
+
 void LightSystem::restrict_options(WorldOptions& options) const {
   options.versions.clear();
   options.disk = {.write_mean = options.disk.write_mean,

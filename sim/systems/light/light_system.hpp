@@ -9,7 +9,7 @@ namespace snowflk::sim {
 
 class LightSystem : public System {
  public:
-  [[nodiscard]] std::optional<Mode> fixed_mode() const override { return Mode::protocol; }
+  [[nodiscard]] std::optional<Mode> fixed_mode() const override;
   [[nodiscard]] bool can_replicate(const machine::Type& type) const override {
     return &type == &kv::key_value_type();
   }

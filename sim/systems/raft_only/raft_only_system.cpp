@@ -1,5 +1,4 @@
-#include "sim/systems/raft_only/raft_only_system.hpp"
-
+// The system of Raft-only nodes: core/raft without the storage engine.
 #include "sim/check/convergence/participants.hpp"
 #include "sim/systems/core_raft/core_checks.hpp"
 #include "sim/systems/light/light_system.hpp"

@@ -13,7 +13,7 @@ TEST_CASE("a scenario without storage holds for protocol nodes too") {
   text << std::ifstream{SNOWFLK_SOURCE_DIR "/scenarios/" + name + ".json"}.rdbuf();
   const auto scenario = parse(R"({"mode": "protocol",)" + text.str().substr(1));
   if (!scenario) FAIL(describe(name, scenario.error()));
-  REQUIRE(run_options(*scenario, 1).system == &system_of(nullptr, true));
+  REQUIRE(run_options(*scenario, 1).system == &raft_only_system());
   const RunResult result = run(*scenario, 1, nullptr);
   if (result.violation) FAIL(result.violation->sentence);
   CHECK(result.steps_done == scenario->script.size());

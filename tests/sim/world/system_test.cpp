@@ -85,6 +85,9 @@ TEST_CASE("a new system is stepped, copied and crashed, and its own checker deci
 
   options.faults.process_crash_every = seconds(1);
   CHECK(run_in(plain, options, nullptr).violation.value().property == "count_rises");
+
+  options.faults.rot_every = seconds(1);
+  CHECK(invalid(options) == "the system under test does not support the fault rot");
 }
 
 TEST_CASE("full nodes have an effect for every class of faults") {

@@ -60,20 +60,20 @@ void add_seeds_options(CLI::App& command, SeedsArguments& arguments) {
 }
 
 void add_swarm_options(CLI::App& command, SwarmArguments& arguments) {
-  command
-      .add_option("--mode", arguments.mode,
-                  "lite: small worlds, mild faults; swarm: all faults that a cluster must survive; "
-                  "beyond: more faults, checks safety only; protocol: Raft alone, without files "
-                  "[swarm]")
-      ->check(CLI::IsMember({"lite", "swarm", "beyond", "protocol"}));
+  std::string help;
+  for (const sim::ModeRow& row : sim::kModeRows) {
+    help += fmt::format("{}{}: {}", help.empty() ? "" : "; ", row.name, row.help);
+  }
+  command.add_option("--mode", arguments.mode, help + " [swarm]")
+      ->check(
+          CLI::IsMember(std::vector<std::string>(sim::kModeNames.begin(), sim::kModeNames.end())));
   command
       .add_option("--generator", arguments.generator, "The version of the random worlds [newest]")
       ->check(CLI::Range(1U, sim::kGeneratorVersion));
 }
 
 OrExit<Loaded> swarm_of(const Target& target, const SwarmArguments& arguments) {
-  const auto is_named = [&](sim::Mode each) { return name_of(each) == arguments.mode; };
-  const sim::Mode requested = *std::ranges::find_if(sim::kModes, is_named);  // CLI11 checked it.
+  const sim::Mode requested = sim::mode_named(arguments.mode);
   const sim::Mode mode = target.swarm_mode(requested);
   if (requested != mode && requested != sim::Mode::swarm) {
     return usage_error("--mode: {} runs only in the mode {}", target.name(), name_of(mode));

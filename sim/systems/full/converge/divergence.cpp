@@ -48,8 +48,9 @@ bool resolve_divergence(RunState& run) {
   const NodeId leader = world.leader();
   if (leader.nobody() || !full_node(world, leader).comparison().is_in_doubt()) return true;
   if (is_split(world) && !any_needs_snapshot(world, leader)) return true;
-  if (why_nodes_not_quiescent(world).empty())
+  if (why_nodes_not_quiescent(world).empty()) {
     return true;  // A restart would only disturb the clients.
+  }
   const auto rare = is_split(world) ? std::vector<NodeId>{} : nodes_to_stop(world, leader);
   for (const NodeId node : rare) run.controls().crash(node, CrashKind::process);
   // Without a majority, only a restart with --trust-state ends the others' suspicion of divergence.

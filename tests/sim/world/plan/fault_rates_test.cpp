@@ -90,8 +90,9 @@ void note_rare_classes(Shares& shares) {
     World world{options};
     while (world.step(VirtualTime{options.chaos.value})) {
     }
-    for (const FaultClass kind : {diverge, roll_back, lane_stall, io_error, command, aimed, change,
-                                  transfer, damaged_range}) {
+    for (const FaultRow& row : kFaultRows) {
+      const FaultClass kind = row.kind;
+      if (kind < roll_back) continue;
       // An aimed fault may be of a class that is off.
       if (!world.faults().enabled(kind) && world.faults().enabled(aimed)) continue;
       note(shares, name_of(kind), world.faults().enabled(kind), world.faults().counted(kind));

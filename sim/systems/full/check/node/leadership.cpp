@@ -59,8 +59,9 @@ Finding removed_stays_out(const StepView& view) {
   if (members.votes(view.node) || (!members.has(view.node) && raft.is_changing())) return {};
   // Only a starting log can make a voter a learner. The node is needed until that is committed.
   const bool is_initial_member = !view.state->options().joins;
-  if (is_initial_member && members.has(view.node) && raft.configuration_index() > view.commit)
+  if (is_initial_member && members.has(view.node) && raft.configuration_index() > view.commit) {
     return {};
+  }
   return violation_in(view, "removed_stays_out", "asks for votes, though it is no voter");
 }
 

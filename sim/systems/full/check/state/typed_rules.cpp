@@ -27,8 +27,9 @@ Finding typed_rules(const PlainRun& plain, const kv::Service& service) {
   constexpr std::size_t kRuleBytesMax = 1000;
   TypedReplay replay{plain.history(), service, TypedReplay::States::kept};
   for (u64 entries = 0; entries <= plain.log().entries().size(); ++entries) {
-    if (!replay.advance_to(plain.log(), entries))
+    if (!replay.advance_to(plain.log(), entries)) {
       return std::nullopt;  // The history checker reports it.
+    }
     const AnyMachine& state = replay.state_after(entries);
     const std::string when = after_entries(replay, service, entries);
     const UserHook hook{"check(), " + when};

@@ -1,0 +1,48 @@
+// The modes that `--mode` and scenarios can name. A built-in system is registered by a row here.
+#pragma once
+
+#include <algorithm>
+#include <array>
+#include <string_view>
+
+#include "sim/base/options.hpp"
+
+namespace snowflk::sim {
+
+const System& raft_only_system();
+
+struct ModeRow {
+  std::string_view name;
+  const System& (*system)();
+  u32 first_generator;
+  std::string_view help;
+};
+
+inline constexpr auto kModeRows = std::to_array<ModeRow>({
+    {"lite", full_system, 2, "small worlds, mild faults"},
+    {"swarm", full_system, 1, "all faults that a cluster must survive"},
+    {"beyond", full_system, 2, "more faults, checks safety only"},
+    {"protocol", raft_only_system, 11, "Raft alone, without files"},
+});
+
+/// The index of a row. Any further row draws its worlds as `protocol` does, and needs no name here.
+enum class Mode : u8 { lite, swarm, beyond, protocol };
+
+constexpr const ModeRow& row_of(Mode mode) { return kModeRows[static_cast<std::size_t>(mode)]; }
+
+constexpr std::string_view name_of(Mode mode) {
+  return static_cast<std::size_t>(mode) < kModeRows.size() ? row_of(mode).name : "?";
+}
+
+inline constexpr auto kModeNames = [] {
+  std::array<std::string_view, kModeRows.size()> names;
+  std::ranges::transform(kModeRows, names.begin(), &ModeRow::name);
+  return names;
+}();
+
+/// REQUIRES: `name` is one of kModeNames.
+constexpr Mode mode_named(std::string_view name) {
+  return static_cast<Mode>(std::ranges::find(kModeNames, name) - kModeNames.begin());
+}
+
+}  // namespace snowflk::sim
