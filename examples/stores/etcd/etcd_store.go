@@ -9,6 +9,7 @@
 //	short_snapshot  A snapshot lacks its last entry.
 //	early_read      A read is answered before its index is applied.
 //	early_send      Messages are sent before the sync.
+//	same_context    A duplicated MsgReadIndex keeps its context, so an old heartbeat confirms it.
 package main
 
 import (
@@ -53,6 +54,7 @@ type server struct {
 	values    map[string]any
 	applied   uint64
 	requests  map[int]Request  // of this node's clients
+	forwarded int              // counts the MsgReadIndex messages received
 	confirmed []raft.ReadState // reads that wait until their index is applied
 }
 
@@ -102,6 +104,11 @@ func (s *server) step(in Input) {
 		var m pb.Message
 		must(json.Unmarshal(in.Body, &outer))
 		must(m.Unmarshal(outer.Wire))
+		if m.Type == pb.MsgReadIndex && mistake != "same_context" {
+			// The library matches heartbeat replies to reads by context, so each copy needs its own.
+			s.forwarded++
+			m.Entries[0].Data = fmt.Appendf(m.Entries[0].Data, "/%d", s.forwarded)
+		}
 		must(s.raw.Step(m))
 		s.installs = s.installs || m.Type == pb.MsgSnap
 	case "written":
@@ -229,7 +236,8 @@ func (s *server) answerReads(reads []raft.ReadState) {
 			s.Reached("a read waits for its index")
 			s.confirmed = append(s.confirmed, read)
 		} else {
-			id := checked(strconv.Atoi(string(read.RequestCtx)))
+			number, _, _ := strings.Cut(string(read.RequestCtx), "/")
+			id := checked(strconv.Atoi(number))
 			s.answer(id, s.values[s.requests[id].Key])
 		}
 	}
@@ -243,7 +251,9 @@ func (s *server) answer(id int, result any) {
 }
 
 func main() {
-	if !map[string]bool{"": true, "short_snapshot": true, "early_read": true, "early_send": true}[mistake] {
+	switch mistake {
+	case "", "short_snapshot", "early_read", "early_send", "same_context":
+	default:
 		log.Fatalf("There is no MISTAKE=%s.", mistake)
 	}
 	greeting := Greeting{
