@@ -12,7 +12,14 @@ bool Checks::waive(const Violation& violation) {
 }
 
 void Checks::keep_violation(Violation&& violation) {
-  if (!violation_) violation_ = std::move(violation);
+  if (violation_ && !waive(*violation_)) return;
+  // A node that spins lets no time pass, so even a waiver cannot continue the run.
+  if (!waive(violation) || violation.property == "spinning_node") violation_ = std::move(violation);
+}
+
+void Checks::finish(const World& world, bool searches) {
+  if (violation_ && waive(*violation_)) violation_.reset();
+  if (!violation_) check_history(world, searches);
 }
 
 bool Checks::search_was_cut() const {

@@ -30,9 +30,7 @@ class Checks : public Polymorphic {
   StepView observe(const World& world, const StepRecord& record);
   virtual void look(const World& /*world*/) {}
   /// `searches`: also search for a linearization if a log already shows one.
-  void finish(const World& world, bool searches = true) {
-    if (!violation_) check_history(world, searches);
-  }
+  void finish(const World& world, bool searches = true);
   /// Probes a copy of each node now. Otherwise that happens only at random steps.
   virtual void probe_nodes(const World& /*world*/) {}
   /// Saves time in a copy that is a probe itself.
@@ -80,12 +78,9 @@ class Checks : public Polymorphic {
                           const StepView& /*view*/) {}
   virtual void check_history(const World& world, bool searches) = 0;
 
+  /// Ends the run, unless the property is waived.
   void keep(Finding&& finding) {
     if (finding) keep_violation(*std::move(finding));
-  }
-  /// For a property on which no other checker builds, so that the run can continue.
-  void keep_unless_waived(Finding&& finding) {
-    if (finding && !waive(*finding)) keep(std::move(finding));
   }
 
  private:

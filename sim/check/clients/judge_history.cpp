@@ -1,7 +1,5 @@
 #include "sim/check/clients/judge_history.hpp"
 
-#include "sim/check/clients/log_order.hpp"
-
 namespace snowflk::sim {
 namespace {
 
@@ -27,8 +25,14 @@ std::string told_by_both(const Violation& found, const LinearVerdict& verdict) {
 }  // namespace
 
 HistoryVerdict judge_history(const History& history, const CommittedLog& log, u64 starting_entries,
-                             const LinearLimits& limits) {
-  HistoryVerdict both{.finding = judge_by_log(history, log, starting_entries)};
+                             const LinearLimits& limits, const Waiver& waive) {
+  bool was_waived = false;
+  const auto note_waived = [&](const Violation& found) {
+    const bool is_waived = waive && waive(found);
+    was_waived |= is_waived;
+    return is_waived;
+  };
+  HistoryVerdict both{.finding = judge_by_log(history, log, starting_entries, note_waived)};
   if (starting_entries > 0) return both;
   const LinearVerdict verdict = judge_linearizable(history, limits);
   both.search_was_cut = verdict.judgement == Judgement::undecided;
@@ -36,7 +40,8 @@ HistoryVerdict judge_history(const History& history, const CommittedLog& log, u6
     both.finding->sentence = told_by_both(*both.finding, verdict);
   } else if (verdict.judgement == Judgement::not_linearizable) {
     both.finding = violation_of(
-        "linearizability", verdict.sentence + ". The log disagrees: it explains every operation",
+        "linearizability",
+        verdict.sentence + (was_waived ? "" : ". The log disagrees: it explains every operation"),
         std::string{kOnlyBySearch});
   }
   return both;

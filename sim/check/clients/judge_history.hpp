@@ -6,6 +6,7 @@
 #include "sim/base/history.hpp"
 #include "sim/base/violation.hpp"
 #include "sim/check/clients/committed_log.hpp"
+#include "sim/check/clients/log_order.hpp"
 #include "sim/history/linearizability.hpp"
 
 namespace snowflk::sim {
@@ -24,6 +25,6 @@ struct HistoryVerdict {
 /// `starting_entries`: see LogReplay. If there are any, the history lacks the beginning of the log,
 /// so only the witness judges.
 HistoryVerdict judge_history(const History& history, const CommittedLog& log, u64 starting_entries,
-                             const LinearLimits& limits);
+                             const LinearLimits& limits, const Waiver& waive = {});
 
 }  // namespace snowflk::sim

@@ -31,8 +31,11 @@ class LogOrder {
         replay_(history, arguments...),
         positions_(history.operations().size(), kNowhere) {}
 
-  Finding run() {
-    if (!replay_.advance_to(log_, log_.entries().size())) return unknown_entry();
+  Finding run(const Waiver& waive = {}) {
+    waive_ = waive;
+    if (!replay_.advance_to(log_, log_.entries().size())) {
+      return unless_waived(unknown_entry());
+    }
     std::vector<std::vector<u64>> entries(replay_.classes().size());
     for (u64 entry = 0; entry < replay_.size(); ++entry) {
       if (replay_.class_of(entry) != Replay::kNoClass) {
@@ -42,12 +45,16 @@ class LogOrder {
     for (u32 at = 0; at < entries.size(); ++at) {
       if (Finding finding = match(replay_.classes()[at], entries[at])) return finding;
     }
-    if (Finding finding = check_order()) return finding;
-    return place_reads();
+    if (Finding finding = unless_waived(check_order())) return finding;
+    return unless_waived(place_reads());
   }
 
  private:
   static constexpr u64 kNowhere = UINT64_MAX;
+
+  Finding unless_waived(const Finding& finding) const {
+    return finding && waive_ && waive_(*finding) ? std::nullopt : finding;
+  }
 
   Finding unknown_entry() const {
     const u64 entry = replay_.size();
@@ -83,14 +90,18 @@ class LogOrder {
         continue;
       }
       if (take_soonest(waiting, entry)) continue;
-      if (spare == 0) return not_asked_for(some, entry);
-      spare -= 1;
+      if (spare != 0) {
+        spare -= 1;
+      } else if (Finding finding = unless_waived(not_asked_for(some, entry))) {
+        return finding;
+      }
     }
     // If the starting entry was lost, an equal command of a client may have taken its index.
     if (start) take_soonest(waiting, *start);
     for (const OperationId id : some.operations) {
       const bool answered = operation(id).outcome == Outcome::ok;
-      if (answered && positions_[id.value] == kNowhere) return not_there(id, entries);
+      if (!answered || positions_[id.value] != kNowhere) continue;
+      if (Finding finding = unless_waived(not_there(id, entries))) return finding;
     }
     return std::nullopt;
   }
@@ -216,14 +227,16 @@ class LogOrder {
   const History& history_;
   const CommittedLog& log_;
   Replay replay_;
+  Waiver waive_;
   std::vector<u64> positions_;  // by operation: the number of entries after which it took effect
   std::string reply_;
 };
 
 }  // namespace
 
-Finding judge_by_log(const History& history, const CommittedLog& log, u64 starting_entries) {
-  return LogOrder<LogReplay>{history, log, starting_entries}.run();
+Finding judge_by_log(const History& history, const CommittedLog& log, u64 starting_entries,
+                     const Waiver& waive) {
+  return LogOrder<LogReplay>{history, log, starting_entries}.run(waive);
 }
 
 Finding judge_by_type(const History& history, const CommittedLog& log, const kv::Service& service) {

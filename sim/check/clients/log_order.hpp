@@ -7,6 +7,8 @@
 // than what was applied when it returned.
 #pragma once
 
+#include <functional>
+
 #include "core/kv/service.hpp"
 #include "sim/base/history.hpp"
 #include "sim/check/clients/committed_log.hpp"
@@ -14,9 +16,13 @@
 
 namespace snowflk::sim {
 
+/// Returns true if the check should ignore a violation, and look for others.
+using Waiver = std::function<bool(const Violation&)>;
+
 /// Nothing: the log explains the history. Otherwise `acknowledged_survives` if an answered write is
 /// in no entry, else `linearizability`. `starting_entries`: see LogReplay.
-Finding judge_by_log(const History& history, const CommittedLog& log, u64 starting_entries = 0);
+Finding judge_by_log(const History& history, const CommittedLog& log, u64 starting_entries = 0,
+                     const Waiver& waive = {});
 /// The same for a program that replicates a user's type: the type itself is the model. Also
 /// `rebuilt_state`: a state that was rebuilt from its encoding gives other replies.
 Finding judge_by_type(const History& history, const CommittedLog& log, const kv::Service& service);

@@ -59,7 +59,7 @@ bool do_rest(RunState& run) {
   if (!run.scenario->script.empty()) run.checks->probe_nodes(run.world);
   run.checks->look(run.world);
   if (run.adopt_finding() || !run.world.system().probe_under_faults(run)) return false;
-  if ((run.scenario->heal || !as_told) && !converge(run)) return false;
+  if ((run.scenario->heal || !as_told) && !converge(run) && !run.apply_waiver()) return false;
   return !as_told || check_claims(run, run.scenario->expect);
 }
 
@@ -167,6 +167,15 @@ void RunState::fail(ViolationKind kind, std::string property, std::string senten
       Violation{.property = std::move(property), .kind = kind, .sentence = std::move(sentence)};
 }
 
+bool RunState::apply_waiver() {
+  if (!violation || !checks->waive(*violation)) return false;
+  const bool can_continue = !world.violation() && !checks->violation();
+  say(fmt::format("{} is waived{}: {}", violation->property,
+                  can_continue ? "" : ", but the run cannot go on", violation->sentence));
+  violation.reset();
+  return can_continue;
+}
+
 bool RunState::take_probe_result(Finding finding) {
   violation = std::move(finding);
   if (!violation || watcher == nullptr) return !violation;
@@ -235,15 +244,11 @@ std::string missed_deviation(const RunState& run) {
 // The results are not needed here: run.violation says the same.
 void finish(RunState& run) {
   if (!run.violation) static_cast<void>(do_rest(run));
+  run.apply_waiver();
   if (!run.violation && run.scenario->checked) {
     run.checks->finish(run.world, run.manner.searches_history);
   }
   static_cast<void>(run.adopt_finding());
-  if (run.violation && run.checks->waive(*run.violation)) {
-    run.say(fmt::format("{} is waived, but the run cannot go on: {}", run.violation->property,
-                        run.violation->sentence));
-    run.violation.reset();
-  }
   if (const std::string note = run.checks->exceeded_limit(); !note.empty()) {
     run.exceeds_model = true;
     // The searches of sim explore know no claims.

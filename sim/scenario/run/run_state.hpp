@@ -114,6 +114,8 @@ struct RunState : RunParts {
     if (!violation) violation = checks->violation();
     return violation.has_value();
   }
+  /// Removes the violation if it is waived. Returns true if it was, and the nodes can still run.
+  bool apply_waiver();
   void say(std::string_view text) const {
     if (watcher != nullptr) watcher->say(world, text);
   }

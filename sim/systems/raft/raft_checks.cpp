@@ -37,11 +37,12 @@ void RaftChecks::check_history(const World& world, bool searches) {
 }
 
 void RaftChecks::check_replies(const World& /*world*/, const PlainRun& plain, bool searches) {
-  if (!searches) return keep(judge_by_log(plain.history(), plain.log(), starting_entries_));
+  const Waiver waiver = [this](const Violation& found) { return waive(found); };
+  if (!searches) return keep(judge_by_log(plain.history(), plain.log(), starting_entries_, waiver));
   // The log already gives a verdict in linear time, so the search gets a small budget.
   constexpr LinearLimits kSearchLimits{.steps_max = 500'000, .memo_slots_max = 1ULL << 18};
   HistoryVerdict verdict =
-      judge_history(plain.history(), plain.log(), starting_entries_, kSearchLimits);
+      judge_history(plain.history(), plain.log(), starting_entries_, kSearchLimits, waiver);
   if (verdict.search_was_cut) {
     checked().skip("history_search", SkipReason::search_limit);
   } else if (starting_entries_ == 0) {

@@ -20,7 +20,7 @@ class UserRaftChecks final : public RaftChecks {
   void check_step(const World& world, const StepView& view) override {
     note_user_properties(view);
     view.note_checked("terms_rise");
-    keep_unless_waived(vote_once_.observe_user_raft(view));
+    keep(vote_once_.observe_user_raft(view));
     for (Violation& wrong : any_raft_steps_.observe(world, view)) {
       if (!waive(wrong) && (!expected_ || expected_ == wrong.property)) keep(std::move(wrong));
     }

@@ -36,7 +36,7 @@ class StoreChecks final : public Checks {
  protected:
   void check_step(const World& world, const StepView& view) override {
     note_user_properties(view);
-    keep_unless_waived(rules_.observe(view, front_of(world.host(view.node))));
+    keep(rules_.observe(view, front_of(world.host(view.node))));
   }
   void check_history(const World& world, bool /*searches*/) override {
     keep(store_linearizability(world.history(), checked()));

@@ -92,10 +92,16 @@ bool store_serves(RunState& run, VirtualTime limit) {
     if (keys.size() < kFinalKeysMax) keys.emplace(run.world.history().word(operation, 1));
   }
   if (keys.empty()) keys.emplace("k0");
+  bool all_were_read = true;
   for (const bool writes : {false, true}) {
     for (const std::string& key : keys) {
-      if (!FinalOperation{run, limit, key, writes}.is_served()) return false;
+      if (FinalOperation{run, limit, key, writes}.is_served()) continue;
+      // With a waiver, the other keys are still read, because one of them may have lost a write.
+      if (writes || key == *keys.rbegin() || !run.apply_waiver()) return false;
+      all_were_read = false;
+      limit = run.world.now() + run.world.options().converge_within / i64{kFinalKeysMax};
     }
+    if (!all_were_read) return true;
   }
   for (const NodeId node : run.world.nodes()) {
     if (!recovers_in_time(run, node, limit)) return false;
