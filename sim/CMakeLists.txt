@@ -22,7 +22,7 @@ elseif(SNOWFLK_SANITIZE)  # These builds run few seeds.
 endif()
 
 # snowflk_sim_run has what `sim run` needs. That is all but the searches, and what reads past runs.
-snowflk_take(other_sources sim_sources hunt play search timeline
+snowflk_take(other_sources sim_sources hunt play search timeline base/text/exact_json.cpp
   chain/read history/read page/history scenario/file/schema swarm/chosen)
 add_library(snowflk_sim_run OBJECT ${sim_sources} ${worker_sources})
 add_library(snowflk_sim STATIC $<TARGET_OBJECTS:snowflk_sim_run> ${other_sources})
@@ -40,6 +40,6 @@ snowflk_join(snowflk_sim_run checks check history scenario systems/raft systems/
   systems/full/check systems/full/converge systems/full/probes EXCEPT ${cold})
 snowflk_join(snowflk_sim_run world EXCEPT ${cold} world/world.cpp)
 snowflk_join(snowflk_sim_run texts COLD ${cold})
-snowflk_join(snowflk_sim searches ${cold_with_sanitizers} search history)
+snowflk_join(snowflk_sim searches ${cold_with_sanitizers} search history base)
 snowflk_join(snowflk_sim hunt ${cold_with_sanitizers} hunt)
 snowflk_join(snowflk_sim readers COLD)

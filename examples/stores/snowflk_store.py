@@ -22,7 +22,7 @@ class Node:
     """One node, from its start to its crash.
 
     Bodies and stored values are JSON: tuples come back as lists, the keys of a dict as sorted
-    strings, and numbers keep 64 bits.
+    strings, and integers keep all their digits.
     """
 
     messages: list[str] = []  # the names of all that it sends

@@ -7,6 +7,7 @@
 #include <expected>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/base/describe.hpp"
 #include "sim/base/history.hpp"
@@ -36,8 +37,36 @@ struct SkippedLines {
   }
 };
 
+/// Input that was accepted, but may not mean what its author intended.
+struct InputWarning {
+  enum class Kind : u8 {
+    missing_value,
+    missing_reply,
+    missing_key,
+    changed_value,
+    ignored_field,
+    ignored_text,
+    ignored_process,
+    contradicted_outcome,
+    unreadable_time,
+    time_order,
+  };
+  Kind kind = Kind::missing_value;
+  u64 line = 0;      // of the first occurrence
+  std::string what;  // describes the first occurrence
+  u64 count = 1;
+};
+
+struct ReadDiagnostics {
+  SkippedLines skipped;
+  std::vector<InputWarning> warnings;  // at most one of each kind
+
+  void warn(InputWarning::Kind kind, u64 line, std::string what);
+};
+
 /// Reads a history in any of the formats; its first characters tell which one it is.
-std::expected<History, InputError> read_history(std::string_view text, SkippedLines& skipped);
+std::expected<History, InputError> read_history(std::string_view text,
+                                                ReadDiagnostics& diagnostics);
 std::expected<History, InputError> read_history(std::string_view text);
 
 /// `history` as text, or the operation that the format cannot express.

@@ -186,6 +186,16 @@ std::optional<PlainOperation> plain_of(const Command& command, HistoryForm form)
   return plain;
 }
 
+std::string_view exported_type(const Step& step, const PlainOperation& plain,
+                               std::string_view reply) {
+  std::string_view type = type_of(step);
+  // In these formats, a cas whose old value did not match counts as failed.
+  if (plain.f == "cas" && type == "ok" && reply == reply::kNil) type = "fail";
+  // Without its reply, a read would appear to have returned nil, and a cas to have succeeded.
+  if ((plain.reads || plain.f == "cas") && type == "ok" && reply.empty()) type = "info";
+  return type;
+}
+
 /// The value in the reply to a GET.
 std::optional<std::string_view> value_read(std::string_view reply) {
   const std::size_t line = reply.find("\r\n");
@@ -228,9 +238,7 @@ std::expected<std::string, std::string> write_history(const History& history, Hi
     }
     const bool knossos = form == HistoryForm::knossos;
     const std::string_view reply = history.reply(*step.operation);
-    std::string_view type = type_of(step);
-    // In these formats, a cas whose old value did not match counts as failed.
-    if (plain->f == "cas" && type == "ok" && reply == reply::kNil) type = "fail";
+    const std::string_view type = exported_type(step, *plain, reply);
     // A key-value log cannot express that an operation failed, or that its outcome is unknown.
     if (!knossos && step.is_return && type != "ok") continue;
     std::optional<std::string_view> value = plain->value;

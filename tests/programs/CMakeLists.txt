@@ -6,6 +6,7 @@ function(snowflk_program_test name)
 endfunction()
 
 snowflk_program_test(misbehaving)
+snowflk_program_test(exact_output)
 if(NOT SNOWFLK_SANITIZE)
   add_executable(odd_class odd_class.cc)
   target_link_libraries(odd_class PRIVATE snowflk::snowflk snowflk_warnings)

@@ -9,19 +9,33 @@
 namespace snowflk::sim {
 namespace {
 
+constexpr std::size_t kEscapeSize = 6;  // of \u00e9
 constexpr std::string_view kBlank = " \t\r\n,";
 constexpr std::string_view kEndsAtom = " \t\r\n,()[]{}\";";
 
-/// Appends the UTF-16 code unit of \uXXXX as UTF-8. False: `digits` are not four hex digits.
-bool append_code_unit(std::string_view digits, std::string& out) {
+/// The UTF-16 code unit of the \uXXXX at the start of `text`.
+std::optional<u32> code_unit(std::string_view text) {
+  if (!text.starts_with("\\u") || text.size() < kEscapeSize) return std::nullopt;
   u32 code = 0;
-  const auto read = std::from_chars(digits.data(), digits.data() + digits.size(), code, 16);
-  if (read.ptr - digits.data() != 4) return false;
+  const char* const end = text.data() + kEscapeSize;
+  if (std::from_chars(text.data() + 2, end, code, 16).ptr != end) return std::nullopt;
+  return code;
+}
+
+/// Appends the \uXXXX or the surrogate pair at the start of `text` as UTF-8. Returns the number of
+/// characters consumed, or 0 if there is no such escape.
+std::size_t append_unicode_escape(std::string_view text, std::string& out) {
+  const std::optional<u32> first = code_unit(text);
+  if (!first) return 0;
+  const u32 second = code_unit(text.substr(kEscapeSize)).value_or(0);
+  const bool paired = (*first & 0xfc00U) == 0xd800 && (second & 0xfc00U) == 0xdc00;
+  const u32 code = paired ? 0x10000 + ((*first & 0x3ffU) << 10U) + (second & 0x3ffU) : *first;
   const auto put = [&out](u32 byte) { out += static_cast<char>(byte); };
-  if (code >= 0x800) put(0xe0U | (code >> 12U));
+  if (paired) put(0xf0U | (code >> 18U));
+  if (code >= 0x800) put((paired ? 0x80U : 0xe0U) | ((code >> 12U) & 0x3fU));
   if (code >= 0x80) put((code >= 0x800 ? 0x80U : 0xc0U) | ((code >> 6U) & 0x3fU));
   put(code >= 0x80 ? 0x80U | (code & 0x3fU) : code);
-  return true;
+  return paired ? 2 * kEscapeSize : kEscapeSize;
 }
 
 /// The character that a backslash and `letter` stand for in a string.
@@ -128,8 +142,8 @@ EdnReader::Result EdnReader::string() {
     if (at == rest_.size()) break;
     if (const std::optional<char> meant = unescaped(rest_[at])) {
       out.text += *meant;
-    } else if (rest_[at] == 'u' && append_code_unit(rest_.substr(at + 1, 4), out.text)) {
-      at += 4;
+    } else if (const auto size = append_unicode_escape(rest_.substr(at - 1), out.text); size != 0) {
+      at += size - 2;
     } else {
       return wrong(R"(expected \n, \r, \t, \b, \f, \uXXXX, \\ or \" within a string)");
     }
@@ -143,7 +157,7 @@ EdnReader::Result EdnReader::string() {
 /// #<object>, in errors above all; each of these is one symbol.
 EdnReader::Result EdnReader::dispatch(u32 depth) {
   advance(1);
-  if (rest_.starts_with('{')) return list('}', Edn::Kind::sequence, depth);
+  if (rest_.starts_with('{')) return list('}', Edn::Kind::set, depth);
   if (rest_.starts_with('#') || rest_.starts_with('\'')) return atom();
   if (rest_.starts_with('"')) return word(quoted_size(rest_));
   if (rest_.starts_with('<')) return word(std::min(rest_.find('>'), rest_.size() - 1) + 1);

@@ -1,5 +1,7 @@
 // Reads histories of Jepsen and Knossos as EDN maps. The other forms turn their events or values
 // into EDN, so that all forms mean the same.
+#include <algorithm>
+
 #include "sim/history/model.hpp"
 #include "sim/history/read/edn.hpp"
 #include "sim/history/read/history_events.hpp"
@@ -13,7 +15,8 @@ std::optional<i64> number_of(const Edn* edn) {
 }
 
 bool is_scalar(const Edn& edn) {
-  return edn.kind != Edn::Kind::sequence && edn.kind != Edn::Kind::map;
+  return edn.kind != Edn::Kind::sequence && edn.kind != Edn::Kind::set &&
+         edn.kind != Edn::Kind::map;
 }
 
 bool is_pair(const Edn& edn) { return edn.kind == Edn::Kind::sequence && edn.items.size() == 2; }
@@ -32,14 +35,11 @@ bool is_exchange(const Edn& value, const PlainEvent& event) {
 
 /// Whether the value is [key value], as jepsen.independent writes it.
 bool names_key(const Edn& value, const PlainEvent& event) {
-  return event.key == kRegisterKey && is_pair(value) && is_scalar(value.items[0]);
+  return !event.has_key && is_pair(value) && is_scalar(value.items[0]);
 }
 
-/// [[:w x 1] [:r y nil]], or [key [[:w x 1] ...]] for registers that belong to an independent key.
-Validity set_steps(const Edn& whole, PlainEvent& event) {
-  const bool keyed = names_key(whole, event);
-  const Edn& steps = keyed ? whole.items[1] : whole;
-  const std::string prefix = keyed ? whole.items[0].text + "/" : "";
+/// [[:w x 1] [:r y nil]]
+Validity set_steps(const Edn& steps, PlainEvent& event) {
   const auto wrong = [] {
     return std::unexpected("expected [[:r key value] [:w key value] ...] as :value of txn");
   };
@@ -51,17 +51,20 @@ Validity set_steps(const Edn& whole, PlainEvent& event) {
     const bool writes = kind == "w" || kind == "write";
     const bool reads = kind == "r" || kind == "read";
     if ((!writes && !reads) || !is_scalar(step.items[1]) || !value) return wrong();
-    event.steps.push_back({.writes = writes, .key = prefix + step.items[1].text, .value = *value});
+    event.steps.push_back({.writes = writes, .key = step.items[1].text, .value = *value});
   }
   return {};
 }
 
 /// Sets `value` and `old_value` of `event`, and its key if the value is [key value].
 Validity set_value(const Edn& whole, PlainEvent& event) {
-  if (event.f == "txn") return set_steps(whole, event);
   const bool keyed = !is_exchange(whole, event) && names_key(whole, event);
-  if (keyed) event.key = whole.items[0].text;
+  if (keyed) {
+    event.key = whole.items[0].text;
+    event.has_key = true;
+  }
   const Edn& value = keyed ? whole.items[1] : whole;
+  if (event.f == "txn") return set_steps(value, event);
   if (is_exchange(value, event)) {
     const auto old_value = scalar_of(value.items[0]);
     const auto new_value = scalar_of(value.items[1]);
@@ -70,44 +73,78 @@ Validity set_value(const Edn& whole, PlainEvent& event) {
     event.value = *new_value;
     return {};
   }
+  if (event.f == "cas" && event.type == EventType::invoke) {
+    return std::unexpected("expected [old new] as :value of cas");
+  }
+  // Some clients end a successful cas with true.
+  if (event.f == "cas" && value.text == "true") return {};
   const auto scalar = scalar_of(value);
   if (!scalar) return std::unexpected(scalar.error());
   event.value = *scalar;
   return {};
 }
 
+/// Collects the fields that are not read, and rejects a repetition of one that is.
+Validity scan_fields(const Edn& map, UnreadFields& unread) {
+  static constexpr std::string_view kRead[] = {"process", "type", "f", "time", "key", "value"};
+  for (std::size_t at = 0; at + 1 < map.items.size(); at += 2) {
+    const Edn& name = map.items[at];
+    if (name.kind != Edn::Kind::keyword || std::ranges::find(kRead, name.text) == std::end(kRead)) {
+      unread.add(name.text);
+    } else if (map.find(name.text) != &map.items[at + 1]) {
+      return std::unexpected("expected one :" + name.text + " in an event, found two");
+    }
+  }
+  return {};
+}
+
+void set_event_time(const Edn* time, PlainEvent& event, ReadDiagnostics& diagnostics) {
+  const std::optional<i64> number = number_of(time);
+  event.at = Instant{number.value_or(static_cast<i64>(event.line))};
+  event.has_time = number && *number != -1;  // Jepsen writes -1 for an unknown time.
+  if (number || time == nullptr || time->kind == Edn::Kind::nil) return;
+  diagnostics.warn(InputWarning::Kind::unreadable_time, event.line,
+                   ":time is ignored, because it is not a 64-bit integer");
+}
+
 }  // namespace
 
 Validity set_event_value(const Edn& value, PlainEvent& event) {
-  const Validity valid = set_value(value, event);
+  event.has_value = true;
   // A failed or unknown operation needs no value, and Jepsen sometimes gives it a different one.
-  return event.type == EventType::invoke || event.type == EventType::ok ? valid : Validity{};
+  const bool is_needed = event.type == EventType::invoke || event.type == EventType::ok;
+  if (!is_needed && event.f == "txn") return {};
+  const Validity valid = set_value(value, event);
+  return is_needed ? valid : Validity{};
 }
 
-Validity add_edn_event(const Edn& edn, HistoryEvents& events, SkippedLines& skipped) {
+Validity add_edn_event(const Edn& edn, HistoryEvents& events) {
   if (edn.kind != Edn::Kind::map) return std::unexpected("expected a map {:process ...}");
+  PlainEvent event;
+  if (const Validity valid = scan_fields(edn, event.unread); !valid) return valid;
+  const Edn* type = edn.find("type");
   const Edn* process = edn.find("process");
   if (process != nullptr && process->kind == Edn::Kind::keyword) {
-    if (process->text != "nemesis") skipped.add(edn.line);
+    events.skip_named_process(process->text, type != nullptr && type->text == "invoke", edn.line);
     return {};
   }
   const std::optional<i64> number = number_of(process);
   if (!number || *number < 0) return std::unexpected("expected a whole number as :process");
-  const Edn* type = edn.find("type");
   const auto parsed = type != nullptr ? parse_event_type(type->text) : std::nullopt;
   if (!parsed) return std::unexpected("expected :invoke, :ok, :fail or :info as :type");
   const Edn* f = edn.find("f");
   if (f == nullptr || !is_scalar(*f)) return std::unexpected("expected :read, :write ... as :f");
 
-  PlainEvent event;
+  event.line = edn.line;
   event.process = static_cast<u64>(*number);
   event.type = *parsed;
   event.f = f->text;
-  event.at = Instant{number_of(edn.find("time")).value_or(static_cast<i64>(edn.line))};
+  set_event_time(edn.find("time"), event, events.diagnostics());
   event.key = kRegisterKey;
   if (const Edn* key = edn.find("key"); key != nullptr) {
     if (!is_scalar(*key)) return std::unexpected("expected a string or a number as :key");
     event.key = key->text;
+    event.has_key = true;
   }
   if (const Edn* value = edn.find("value"); value != nullptr) {
     if (const Validity valid = set_event_value(*value, event); !valid) return valid;
@@ -115,9 +152,9 @@ Validity add_edn_event(const Edn& edn, HistoryEvents& events, SkippedLines& skip
   return add_plain_event(event, events);
 }
 
-std::expected<History, InputError> read_edn(std::string_view text, SkippedLines& skipped) {
+std::expected<History, InputError> read_edn(std::string_view text, ReadDiagnostics& diagnostics) {
   EdnReader reader{text};
-  HistoryEvents events;
+  HistoryEvents events{diagnostics};
   while (reader.more()) {
     const auto form = reader.next();
     if (!form) return std::unexpected(form.error());
@@ -125,7 +162,7 @@ std::expected<History, InputError> read_edn(std::string_view text, SkippedLines&
     const bool all = form->kind == Edn::Kind::sequence;
     const std::span<const Edn> some = all ? std::span{form->items} : std::span{&*form, 1};
     for (const Edn& edn : some) {
-      const Validity valid = add_edn_event(edn, events, skipped);
+      const Validity valid = add_edn_event(edn, events);
       if (!valid) return std::unexpected(InputError{.line = edn.line, .what = valid.error()});
     }
   }

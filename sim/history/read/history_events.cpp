@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
+
 #include "core/kv/command_table.hpp"
 #include "sim/base/text/encoding.hpp"
 #include "sim/history/model.hpp"
@@ -23,7 +25,22 @@ bool touches_no_key(std::string_view name) {
          spec->name != "snowflk.call";
 }
 
+bool is_plain_read(const PlainEvent& event) { return event.f == "read" || event.f == "get"; }
+
+bool is_plain_write(const PlainEvent& event) {
+  return event.f == "write" || event.f == "put" || event.f == "append" || event.f == "cas";
+}
+
 }  // namespace
+
+void ReadDiagnostics::warn(InputWarning::Kind kind, u64 line, std::string what) {
+  const auto earlier = std::ranges::find(warnings, kind, &InputWarning::kind);
+  if (earlier == warnings.end()) {
+    warnings.push_back({.kind = kind, .line = line, .what = std::move(what)});
+  } else {
+    earlier->count += 1;
+  }
+}
 
 std::optional<EventType> parse_event_type(std::string_view word) {
   if (word == "invoke") return EventType::invoke;
@@ -39,6 +56,45 @@ std::optional<OperationId> HistoryEvents::running(u64 process) const {
   return found->second.id;
 }
 
+const PlainEvent* HistoryEvents::invocation(u64 process) const {
+  const auto found = running_.find(process);
+  return found == running_.end() ? nullptr : &found->second.invocation;
+}
+
+void HistoryEvents::skip_named_process(std::string_view name, bool invokes, u64 line) {
+  if (name == "nemesis") return;
+  diagnostics_.skipped.add(line);
+  if (!invokes) return;
+  diagnostics_.warn(
+      InputWarning::Kind::ignored_process, line,
+      fmt::format("the operation of :{} is not checked; a client's process must be a number",
+                  name.substr(0, 40)));
+}
+
+void HistoryEvents::record_time(const PlainEvent& event) {
+  if (event.has_time && (latest_.line == 0 || event.at.value >= latest_.time)) {
+    latest_ = {.time = event.at.value, .line = event.line};
+  }
+}
+
+void HistoryEvents::check_key(const PlainEvent& event) {
+  const bool keyless = !event.has_key && event.key == kRegisterKey;
+  if (keyless && event.f != "txn" && !event.unread.key_like.empty()) {
+    return diagnostics_.warn(InputWarning::Kind::missing_key, event.line,
+                             fmt::format(R"(the field "{}" is ignored; a key must be named "key")",
+                                         event.unread.key_like));
+  }
+  if (!is_plain_read(event) && !is_plain_write(event)) return;
+  const bool was_mixed = keyed_line_ != 0 && keyless_line_ != 0;
+  (keyless ? keyless_line_ : keyed_line_) = event.line;
+  if (was_mixed || keyed_line_ == 0 || keyless_line_ == 0) return;
+  diagnostics_.warn(
+      InputWarning::Kind::missing_key, keyless_line_,
+      fmt::format(
+          "this operation has no key, unlike line {}, so it is checked as a separate register",
+          keyed_line_));
+}
+
 Validity HistoryEvents::invoke(const PlainEvent& event, const std::vector<std::string>& words) {
   const u64 process = event.process;
   const std::vector<std::string_view> views(words.begin(), words.end());
@@ -50,38 +106,52 @@ Validity HistoryEvents::invoke(const PlainEvent& event, const std::vector<std::s
     return std::unexpected("expected process " + std::to_string(process) +
                            " to end its operation before it begins another");
   }
-  running_[process] = {history_.invoke(process, event.at, views), upper(event.f), event.key};
+  check_key(event);
+  record_time(event);
+  running_[process] = {history_.invoke(process, event.at, views), event, latest_};
   return {};
 }
 
 Validity HistoryEvents::fits(u64 process, std::string_view f, std::string_view key) const {
-  const auto begun = running_.find(process);
-  if (begun == running_.end()) return {};
+  const PlainEvent* begun = invocation(process);
+  if (begun == nullptr) return {};
   const auto expected = [&](std::string_view what, std::string_view began, std::string_view found) {
     return std::unexpected("expected the end of " + std::string{what} + " " +
                            std::string{began.substr(0, 40)} + ", which process " +
                            std::to_string(process) + " began, found " +
                            std::string{found.substr(0, 40)});
   };
-  if (begun->second.f != upper(f)) return expected("the command", begun->second.f, f);
-  if (!key.empty() && begun->second.key != key) {
-    return expected("an operation on key", begun->second.key, key);
+  if (upper(begun->f) != upper(f)) return expected("the command", upper(begun->f), f);
+  if (!key.empty() && begun->key != key) {
+    return expected("an operation on key", begun->key, key);
   }
   return {};
 }
 
-Validity HistoryEvents::finish(u64 process, Instant at, EventType type, std::string_view reply) {
-  const std::optional<OperationId> operation = running(process);
-  if (!operation) {
-    return std::unexpected("expected an invoke of process " + std::to_string(process) +
+Validity HistoryEvents::finish(const PlainEvent& event, std::string_view reply) {
+  const auto begun = running_.find(event.process);
+  if (begun == running_.end()) {
+    return std::unexpected("expected an invoke of process " + std::to_string(event.process) +
                            " before this event");
   }
-  SNOWFLK_ASSERT(type != EventType::invoke);
+  SNOWFLK_ASSERT(event.type != EventType::invoke);
   Outcome outcome = Outcome::unknown;
-  if (type == EventType::ok) outcome = Outcome::ok;
-  if (type == EventType::fail) outcome = Outcome::failed;
-  history_.complete(*operation, at, outcome, outcome == Outcome::ok ? reply : std::string_view{});
-  running_.erase(process);
+  if (event.type == EventType::ok) outcome = Outcome::ok;
+  if (event.type == EventType::fail) outcome = Outcome::failed;
+  // Threads read the clock before they log, so neighbouring times may be out of order. But no
+  // operation ends before an event that was logged before it began.
+  const Timestamp& latest = begun->second.latest;
+  if (outcome == Outcome::ok && event.has_time && latest.line != 0 &&
+      event.at.value < latest.time) {
+    diagnostics_.warn(InputWarning::Kind::time_order, event.line,
+                      fmt::format("this event has an earlier time than line {}, but events are "
+                                  "checked in the order of the file",
+                                  latest.line));
+  }
+  record_time(event);
+  history_.complete(begun->second.id, event.at, outcome,
+                    outcome == Outcome::ok ? reply : std::string_view{});
+  running_.erase(begun);
   return {};
 }
 
@@ -98,7 +168,7 @@ MaybeWords words_of_txn(const PlainEvent& event) {
   for (const TxnStep& step : event.steps) {
     if (step.writes && !step.value) return std::unexpected("expected a value in [:w key value]");
     if (!only_reads && !only_writes) words.emplace_back(step.writes ? "w" : "r");
-    words.push_back(step.key);
+    words.push_back(event.has_key ? event.key + "/" + step.key : step.key);
     if (!only_reads) words.push_back(step.writes ? *step.value : "");
   }
   return words;
@@ -125,7 +195,7 @@ MaybeWords words_of(const PlainEvent& event) {
   if (event.f == "txn") return words_of_txn(event);
   if (event.f == "acquire") return Words{"SET", mutex_of(event), "held", "NX"};
   if (event.f == "release") return Words{"DEL", mutex_of(event)};
-  if (event.f == "read" || event.f == "get") return Words{"GET", event.key};
+  if (is_plain_read(event)) return Words{"GET", event.key};
   if (event.f == "append") {
     if (!event.value) return std::unexpected("expected a value to append");
     // Appending nothing to a missing key leaves it missing, where APPEND would create an empty
@@ -154,20 +224,62 @@ std::string reply_of(const PlainEvent& event) {
   if (event.f == "txn") return reply_of_txn(event);
   if (event.f == "release") return ":1\r\n";
   if (event.f == "cas" || event.f == "acquire") return std::string{reply::kOk};
-  if (event.f != "read" && event.f != "get") return out;
+  if (!is_plain_read(event)) return out;
   if (!event.value || (event.f == "get" && event.value->empty())) return std::string{reply::kNil};
   reply::bulk(*event.value, out);
   return out;
 }
 
+/// Checks what an `ok` repeats of its invocation. It may omit the values that were written.
+Validity check_completion(const PlainEvent& call, const PlainEvent& end,
+                          ReadDiagnostics& diagnostics) {
+  const auto differs = [](const auto& invoked, const auto& completed) {
+    return completed && !completed->empty() && completed != invoked;
+  };
+  bool changed = is_plain_write(end) &&
+                 (differs(call.value, end.value) || differs(call.old_value, end.old_value));
+  if (!call.steps.empty() &&
+      (end.has_value || !std::ranges::all_of(call.steps, &TxnStep::writes))) {
+    const auto same_access = [](const TxnStep& a, const TxnStep& b) {
+      return a.writes == b.writes && a.key == b.key;
+    };
+    if (!std::ranges::equal(call.steps, end.steps, same_access)) {
+      return std::unexpected(fmt::format(
+          "expected the reads and writes of the txn in line {}, in the same order", call.line));
+    }
+    changed = !std::ranges::equal(call.steps, end.steps, [&](const TxnStep& a, const TxnStep& b) {
+      return !a.writes || !differs(a.value, b.value);
+    });
+  }
+  if (changed) {
+    diagnostics.warn(InputWarning::Kind::changed_value, end.line,
+                     fmt::format("this {} ends with a different value than it began with; only the "
+                                 "value in line {} is used",
+                                 end.f, call.line));
+  }
+  return {};
+}
+
 }  // namespace
 
 Validity add_plain_event(const PlainEvent& event, HistoryEvents& events) {
+  const bool is_ok = event.type == EventType::ok;
+  const bool needs_value =
+      event.type == EventType::invoke ? is_plain_write(event) : is_ok && is_plain_read(event);
+  if (needs_value && !event.has_value) {
+    events.diagnostics().warn(
+        InputWarning::Kind::missing_value, event.line,
+        fmt::format("this {} has no value, so nil is assumed{}", event.f, event.unread.hint()));
+  }
   // If the register has no name, or the value contained the key, the end need not repeat it.
-  const std::string_view key = event.key == kRegisterKey ? std::string_view{} : event.key;
+  const std::string_view key = event.has_key ? event.key : std::string_view{};
   if (event.type != EventType::invoke) {
-    if (const Validity valid = events.fits(event.process, event.f, key); !valid) return valid;
-    return events.finish(event.process, event.at, event.type, reply_of(event));
+    Validity valid = events.fits(event.process, event.f, key);
+    const PlainEvent* call = events.invocation(event.process);
+    if (valid && is_ok && call != nullptr) {
+      valid = check_completion(*call, event, events.diagnostics());
+    }
+    return valid ? events.finish(event, reply_of(event)) : valid;
   }
   const MaybeWords words = words_of(event);
   if (!words) return std::unexpected(words.error());
@@ -177,18 +289,20 @@ Validity add_plain_event(const PlainEvent& event, HistoryEvents& events) {
 namespace {
 
 /// Reads any of the formats.
-std::expected<History, InputError> read_form(std::string_view text, SkippedLines& skipped) {
+std::expected<History, InputError> read_form(std::string_view text, ReadDiagnostics& diagnostics) {
   const std::string_view rest = without_first_comments(text);
   if (rest.empty()) return History{};
   const std::size_t inner = rest.find_first_not_of(" \t\n,{[(");
   const char first = inner == std::string_view::npos ? '\0' : rest[inner];
   const bool opened = rest[0] == '{' || rest[0] == '[';
   if (rest[0] == '#' || rest[0] == '(' || (opened && std::string_view{":#;"}.contains(first))) {
-    return read_edn(text, skipped);
+    return read_edn(text, diagnostics);
   }
   // The lines of a log may begin with a bracket too.
-  if ((!opened || first != '"') && has_jepsen_lines(text)) return read_jepsen_lines(text, skipped);
-  if (opened) return read_json(text);
+  if ((!opened || first != '"') && has_jepsen_lines(text)) {
+    return read_jepsen_lines(text, diagnostics);
+  }
+  if (opened) return read_json(text, diagnostics);
   const auto before = std::ranges::count(text.substr(0, text.size() - rest.size()), '\n');
   return std::unexpected(
       InputError{.line = static_cast<u64>(before) + 1,
@@ -210,11 +324,12 @@ std::string with_plain_line_ends(std::string_view text) {
 
 }  // namespace
 
-std::expected<History, InputError> read_history(std::string_view text, SkippedLines& skipped) {
+std::expected<History, InputError> read_history(std::string_view text,
+                                                ReadDiagnostics& diagnostics) {
   if (is_utf16(text)) return std::unexpected(InputError{.line = 1, .what = kUtf16Refusal});
   if (text.starts_with(kUtf8Mark)) text.remove_prefix(kUtf8Mark.size());
-  auto history = text.contains('\r') ? read_form(with_plain_line_ends(text), skipped)
-                                     : read_form(text, skipped);
+  auto history = text.contains('\r') ? read_form(with_plain_line_ends(text), diagnostics)
+                                     : read_form(text, diagnostics);
   // An empty history would pass and so hide that nothing was recorded.
   if (history && history->operations().empty()) {
     return std::unexpected(InputError{.line = 1, .what = "expected events of clients, found none"});
@@ -223,8 +338,8 @@ std::expected<History, InputError> read_history(std::string_view text, SkippedLi
 }
 
 std::expected<History, InputError> read_history(std::string_view text) {
-  SkippedLines skipped;
-  return read_history(text, skipped);
+  ReadDiagnostics diagnostics;
+  return read_history(text, diagnostics);
 }
 
 }  // namespace snowflk::sim

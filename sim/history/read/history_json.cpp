@@ -1,9 +1,11 @@
 // Histories in JSON: our own events, one per line, and arrays of Porcupine's operations.
 #include <algorithm>
 
+#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include "core/kv/command_table.hpp"
+#include "sim/base/text/exact_json.hpp"
 #include "sim/base/text/json_bytes.hpp"
 #include "sim/history/model.hpp"
 #include "sim/history/read/history_events.hpp"
@@ -14,24 +16,16 @@ namespace {
 
 using Json = nlohmann::json;
 
-constexpr int kDepthMax = 64;
-constexpr std::string_view kTooDeep = "expected at most 64 nested brackets";
+bool is_i64(const Json& json) {
+  return json.is_number_unsigned() ? json.get<u64>() <= u64{INT64_MAX} : json.is_number_integer();
+}
 
-/// Whether brackets are nested more deeply than any history needs. This is checked before parsing,
-/// because values are copied recursively.
-bool too_deep(std::string_view text) {
-  int depth = 0;
-  bool in_string = false;
-  for (std::size_t at = 0; at < text.size(); ++at) {
-    const char c = text[at];
-    if (c == '"') in_string = !in_string;
-    if (in_string && c == '\\') at += 1;
-    if (in_string) continue;
-    if (c == '[' || c == '{') depth += 1;
-    if (c == ']' || c == '}') depth -= 1;
-    if (depth > kDepthMax) return true;
+UnreadFields fields_except(const Json& object, std::initializer_list<std::string_view> read) {
+  UnreadFields unread;
+  for (auto field = object.begin(); field != object.end(); ++field) {
+    if (std::ranges::find(read, field.key()) == read.end()) unread.add(field.key());
   }
-  return false;
+  return unread;
 }
 
 /// A word or value: a string, a number, or {"hex": "00ff"} for bytes that are not UTF-8.
@@ -41,7 +35,7 @@ std::optional<std::string> string_in(const Json& json) {
   if (json.is_number_integer()) return std::to_string(json.get<i64>());
   const bool hex = json.is_object() && json.size() == 1 && json.contains("hex");
   if (hex && json["hex"].is_string()) return bytes_from_hex(json["hex"].get<std::string>());
-  return std::nullopt;
+  return wide_number(json);
 }
 
 bool is_line(const std::string& text) { return text.find_first_of("\r\n") == std::string::npos; }
@@ -52,7 +46,7 @@ bool write_single(const Json& json, std::string& out) {
     out += reply::kNil;
     return true;
   }
-  if (json.is_number_integer()) {
+  if (is_i64(json)) {
     reply::integer(json.get<i64>(), out);
     return true;
   }
@@ -64,7 +58,8 @@ bool write_single(const Json& json, std::string& out) {
       return is_line(line);
     }
   }
-  const std::optional<std::string> text = json.is_number() ? std::nullopt : string_in(json);
+  if (json.is_number() || wide_number(json)) return false;
+  const std::optional<std::string> text = string_in(json);
   if (text) reply::bulk(*text, out);
   return text.has_value();
 }
@@ -76,7 +71,7 @@ bool write_reply(const Json& json, std::string& out) {
   return std::ranges::all_of(json, [&](const Json& item) { return write_reply(item, out); });
 }
 
-/// The value as EDN has it. The recursion is bounded, because too_deep() has seen the text.
+/// The value as EDN has it. kJsonDepthMax bounds the recursion.
 Edn edn_of(const Json& json) {
   if (json.is_null()) return {};
   if (const auto text = string_in(json)) return {.kind = Edn::Kind::string, .text = *text};
@@ -98,13 +93,53 @@ bool is_plain_event(const Json& json, std::string_view f) {
 }
 
 Validity add_plain(const Json& json, PlainEvent event, HistoryEvents& events) {
-  event.key =
-      json.contains("key") ? string_in(json["key"]).value_or("") : std::string{kRegisterKey};
+  for (const char* name : {"args", "reply"}) {
+    if (!json.contains(name) || json[name].empty()) continue;
+    events.diagnostics().warn(
+        InputWarning::Kind::ignored_field, event.line,
+        fmt::format(R"("{}" is ignored; {} takes "key" and "value")", name, event.f));
+  }
+  event.unread = fields_except(json, {"value"});
+  event.has_key = json.contains("key");
+  event.key = event.has_key ? string_in(json["key"]).value_or("") : std::string{kRegisterKey};
   if (event.key.empty()) return std::unexpected("expected a string or a number as \"key\"");
   if (json.contains("value")) {
     if (const Validity valid = set_event_value(edn_of(json["value"]), event); !valid) return valid;
   }
   return add_plain_event(event, events);
+}
+
+/// Whether the command can be checked without its reply. Logs of registers record none for these.
+bool is_blind_write(const Command& command) {
+  if (command.verb == Verb::set) return command.when == SetWhen::always && !command.returns_old;
+  return command.verb == Verb::mset || command.verb == Verb::del || command.verb == Verb::append;
+}
+
+/// Warns of a reply that is missing, or present where it is not used.
+void check_reply_field(const Json& json, const PlainEvent& event, Words words,
+                       ReadDiagnostics& diagnostics) {
+  const auto reply = json.find("reply");
+  if (event.type != EventType::ok) {
+    if (reply == json.end() || reply->is_null() || reply->contains("error")) return;
+    return diagnostics.warn(InputWarning::Kind::contradicted_outcome, event.line,
+                            R"("reply" is ignored, because "type" is not "ok")");
+  }
+  if (reply != json.end()) return;
+  const auto command = parse_command(without_call(words));
+  const UnreadFields unread = fields_except(json, {"args"});
+  if (!command || (is_blind_write(*command) && unread.names.empty())) return;
+  diagnostics.warn(InputWarning::Kind::missing_reply, event.line,
+                   fmt::format(R"(this {} has no "reply", so any result is accepted{})", event.f,
+                               unread.hint()));
+}
+
+/// Whether an end omits "args", or repeats those of its invocation.
+bool has_same_args(const Json& json, Words words) {
+  const auto args = json.find("args");
+  if (args == json.end() || args->empty()) return true;
+  return std::ranges::equal(*args, words.subspan(1), [](const Json& arg, std::string_view word) {
+    return string_in(arg) == word;
+  });
 }
 
 Validity add_command(const Json& json, const PlainEvent& event, HistoryEvents& events) {
@@ -117,25 +152,33 @@ Validity add_command(const Json& json, const PlainEvent& event, HistoryEvents& e
       if (!word) return std::unexpected("expected strings or numbers in \"args\"");
       words.push_back(*word);
     }
+    check_reply_field(json, event, {}, events.diagnostics());
     return events.invoke(event, words);
   }
   if (const Validity valid = events.fits(event.process, event.f, {}); !valid) return valid;
   std::string reply;
   if (json.contains("reply") && !write_reply(json["reply"], reply)) {
     return std::unexpected(
-        "expected as \"reply\" null, an integer, a string, {\"status\": ...}, {\"error\": ...}, "
+        "expected as \"reply\" null, a 64-bit integer, a string, {\"status\": ...}, {\"error\": "
+        "...}, "
         "{\"hex\": ...} or an array of these");
   }
-  if (const auto begun = events.running(event.process); begun && reply == reply::kNil) {
+  if (const auto begun = events.running(event.process)) {
     std::vector<std::string_view> words;
     events.history().words(events.history().operation(*begun), words);
-    if (kv::is_word(as_bytes(without_call(words).front()), "snowflk.exec")) reply = reply::kAborted;
+    if (!has_same_args(json, words)) {
+      return std::unexpected(fmt::format(R"(expected the same "args" as in line {})",
+                                         events.invocation(event.process)->line));
+    }
+    check_reply_field(json, event, words, events.diagnostics());
+    const bool is_exec = kv::is_word(as_bytes(without_call(words).front()), "snowflk.exec");
+    if (is_exec && reply == reply::kNil) reply = reply::kAborted;
   }
-  return events.finish(event.process, event.at, event.type, reply);
+  return events.finish(event, reply);
 }
 
-/// `line` serves as the time of an event that has none, so that messages can tell events apart.
-Validity add_event(const Json& json, u64 line, HistoryEvents& events) {
+/// `ordinal` serves as the time of an event that has none, so that messages can tell events apart.
+Validity add_event(const Json& json, u64 line, u64 ordinal, HistoryEvents& events) {
   if (!json.is_object()) return std::unexpected("expected a JSON object, one event per line");
   const Json process = json.value("process", Json{});
   if (process == "nemesis") return {};
@@ -148,11 +191,13 @@ Validity add_event(const Json& json, u64 line, HistoryEvents& events) {
   const auto parsed = type.is_string() ? parse_event_type(type.get<std::string>()) : std::nullopt;
   if (!parsed) return std::unexpected("expected invoke, ok, fail or info as \"type\"");
   event.type = *parsed;
-  const Json time = json.value("time", Json(static_cast<i64>(line)));
-  if (!time.is_number_integer()) {
+  const Json time = json.value("time", Json(static_cast<i64>(ordinal)));
+  if (!is_i64(time)) {
     return std::unexpected("expected whole nanoseconds as \"time\"");
   }
   event.at = Instant{time.get<i64>()};
+  event.has_time = json.contains("time");
+  event.line = line;
   const Json f = json.value("f", Json{});
   if (!f.is_string()) return std::unexpected("expected the name of a command as \"f\"");
   event.f = f.get<std::string>();
@@ -190,8 +235,8 @@ Validity parse_operation(const Json& json, PlainEvent& call, PlainEvent& end) {
   const std::optional<std::string> key = string_in(input.value("Key", Json{}));
   if (!key || key->empty()) return std::unexpected("expected a string as \"Input.Key\"");
   for (const char* time : {"Call", "Return"}) {
-    if (!json.value(time, Json{}).is_number_integer()) {
-      return std::unexpected("expected a whole number as \"" + std::string{time} + "\"");
+    if (!is_i64(json.value(time, Json{}))) {
+      return std::unexpected("expected a 64-bit integer as \"" + std::string{time} + "\"");
     }
   }
   const Json client = json.value("ClientId", Json(0U));
@@ -201,7 +246,14 @@ Validity parse_operation(const Json& json, PlainEvent& call, PlainEvent& end) {
   call.process = client.get<u64>();
   call.f = *name;
   call.key = *key;
-  call.value = string_in(input.value("Value", Json("")));
+  call.has_key = true;
+  const Json value = input.value("Value", Json(""));
+  call.value = string_in(value);
+  if (!call.value && !value.is_null() && *name != "get") {
+    return std::unexpected("expected a string or an integer as \"Input.Value\"");
+  }
+  call.has_value = input.contains("Value");
+  call.unread = fields_except(input, {"Op", "Key", "Value"});
   call.at = Instant{json["Call"].get<i64>()};
   end = call;
   end.type = EventType::ok;
@@ -210,28 +262,52 @@ Validity parse_operation(const Json& json, PlainEvent& call, PlainEvent& end) {
   if (*name == "get") {
     end.value = output.is_object() ? string_in(output.value("Value", Json(""))) : string_in(output);
     if (!end.value) return std::unexpected("expected {\"Value\": \"...\"} as \"Output\"");
+    // Go's omitempty writes {} for an empty value.
+    end.unread = output.is_object() ? fields_except(output, {"Value"}) : UnreadFields{};
+    end.has_value = output.contains("Value") || end.unread.names.empty();
   }
   if (end.at < call.at) return std::unexpected("expected a \"Return\" that is not before \"Call\"");
   return {};
 }
 
-std::expected<History, InputError> read_operations(const Json& array) {
+/// Porcupine's key-value model has no failures, but the models that users derive from it do.
+void check_output_status(const Json& operation, u64 line, ReadDiagnostics& diagnostics) {
+  const auto output = operation.find("Output");
+  if (output == operation.end() || !output->is_object()) return;
+  for (auto field = output->begin(); field != output->end(); ++field) {
+    const auto is = [&](std::string_view name) { return kv::is_word(as_bytes(field.key()), name); };
+    if (!is("err") && !is("error") && !is("unknown")) continue;
+    static constexpr std::string_view kSuccess[] = {"null",  "false",   "0",
+                                                    R"("")", R"("OK")", R"("ErrNoKey")"};
+    const std::string status = dump_exact_json(*field);
+    if (std::ranges::find(kSuccess, status) != std::end(kSuccess)) continue;
+    diagnostics.warn(InputWarning::Kind::contradicted_outcome, line,
+                     fmt::format(R"("Output.{}" is {}, but the operation is checked as successful)",
+                                 field.key(), status.substr(0, 40)));
+  }
+}
+
+/// `lines` has the line of each element of `array`.
+std::expected<History, InputError> read_operations(const Json& array, std::span<const u64> lines,
+                                                   ReadDiagnostics& diagnostics) {
   std::vector<PlainEvent> calls(array.size());
   std::vector<PlainEvent> ends(array.size());
   std::vector<OperationEvent> order;
-  const auto wrong = [](std::size_t at, const std::string& what) {
-    return std::unexpected(
-        InputError{.line = at + 1, .what = what + " (operation " + std::to_string(at + 1) + ")"});
+  const auto wrong = [lines](std::size_t at, const std::string& what) {
+    return std::unexpected(InputError{
+        .line = lines[at], .what = what + " (operation " + std::to_string(at + 1) + ")"});
   };
   for (std::size_t at = 0; at < array.size(); ++at) {
+    calls[at].line = lines[at];
     if (const Validity valid = parse_operation(array[at], calls[at], ends[at]); !valid) {
       return wrong(at, valid.error());
     }
+    check_output_status(array[at], lines[at], diagnostics);
     order.push_back({.time = calls[at].at.value, .is_return = false, .operation = at});
     order.push_back({.time = ends[at].at.value, .is_return = true, .operation = at});
   }
   std::ranges::sort(order);
-  HistoryEvents events;
+  HistoryEvents events{diagnostics};
   // In such logs one client often stands for many goroutines. An operation that overlaps another of
   // the same client gets a process of its own.
   for (const OperationEvent& event : order) {
@@ -246,56 +322,54 @@ std::expected<History, InputError> read_operations(const Json& array) {
   return events.take();
 }
 
-std::expected<History, InputError> read_events(const Json& array) {
-  HistoryEvents events;
+std::expected<History, InputError> read_events(const Json& array, std::span<const u64> lines,
+                                               ReadDiagnostics& diagnostics) {
+  HistoryEvents events{diagnostics};
   for (std::size_t at = 0; at < array.size(); ++at) {
-    if (const Validity valid = add_event(array[at], at + 1, events); !valid) {
+    if (const Validity valid = add_event(array[at], lines[at], at + 1, events); !valid) {
       return std::unexpected(InputError{
-          .line = at + 1, .what = valid.error() + " (element " + std::to_string(at + 1) + ")"});
+          .line = lines[at], .what = valid.error() + " (element " + std::to_string(at + 1) + ")"});
     }
   }
   return events.take();
 }
 
-u64 line_at(std::string_view text, std::size_t byte) {
-  const std::string_view before = text.substr(0, std::min(byte, text.size()));
-  return static_cast<u64>(std::ranges::count(before, '\n')) + 1;
+/// `syntax` describes what the text should have been.
+std::string json_error_text(const ExactJsonError& error, std::string_view syntax) {
+  using Kind = ExactJsonError::Kind;
+  const std::string token = error.token.substr(0, 40);
+  switch (error.kind) {
+    case Kind::syntax: break;
+    case Kind::too_deep: return fmt::format("expected at most {} nested brackets", kJsonDepthMax);
+    case Kind::number_too_large: return "expected a number that a double can hold, found " + token;
+    case Kind::conflicting_key:
+      return fmt::format(R"(expected one "{}" in an object, found two)", token);
+  }
+  return fmt::format("expected {}", syntax);
 }
 
-/// The parser's message quotes the number but does not give its position.
-InputError number_too_large(std::string_view text, std::string_view told) {
-  const std::size_t begin = std::min(told.find('\''), told.size() - 1) + 1;
-  const std::string_view number = told.substr(begin, told.rfind('\'') - begin);
-  return {.line = line_at(text, text.find(number)),
-          .what = "expected a number that a double can hold, found " +
-                  std::string{number.substr(0, 40)}};
-}
-
-std::expected<History, InputError> read_array(std::string_view text) {
-  if (too_deep(text)) return std::unexpected(InputError{1, std::string{kTooDeep}});
-  Json array;
-  try {
-    array = Json::parse(text);
-  } catch (const Json::parse_error& error) {
-    return std::unexpected(InputError{.line = line_at(text, error.byte),
-                                      .what = "expected a complete JSON array of operations"});
-  } catch (const Json::out_of_range& error) {
-    return std::unexpected(number_too_large(text, error.what()));
+std::expected<History, InputError> read_array(std::string_view text, ReadDiagnostics& diagnostics) {
+  std::vector<u64> lines;
+  const auto array = parse_exact_json(text, &lines);
+  if (!array) {
+    return std::unexpected(
+        InputError{.line = array.error().line,
+                   .what = json_error_text(array.error(), "a complete JSON array of operations")});
   }
-  if (array.is_object()) array = Json::array({array});
-  if (!array.empty() && array[0].is_object() && array[0].contains("Input")) {
-    return read_operations(array);
+  if (!array->empty() && array->front().contains("Input")) {
+    return read_operations(*array, lines, diagnostics);
   }
-  return read_events(array);
+  return read_events(*array, lines, diagnostics);
 }
 
 }  // namespace
 
-std::expected<History, InputError> read_json(std::string_view text) {
+std::expected<History, InputError> read_json(std::string_view text, ReadDiagnostics& diagnostics) {
   const std::size_t begin = text.find_first_not_of(" \t\r\n");
-  if (begin != std::string_view::npos && text[begin] == '[') return read_array(text);
-  HistoryEvents events;
+  if (begin != std::string_view::npos && text[begin] == '[') return read_array(text, diagnostics);
+  HistoryEvents events{diagnostics};
   Json operations = Json::array();
+  std::vector<u64> operation_lines;
   u64 line = 0;
   while (!text.empty()) {
     line += 1;
@@ -303,11 +377,16 @@ std::expected<History, InputError> read_json(std::string_view text) {
     const std::string_view row = text.substr(0, end);
     text.remove_prefix(std::min(end + 1, text.size()));
     if (row.find_first_not_of(" \t\r") == std::string_view::npos) continue;
-    if (too_deep(row)) return std::unexpected(InputError{line, std::string{kTooDeep}});
-    Json json = Json::parse(row, nullptr, /*allow_exceptions=*/false);
-    if (json.is_object() && json.contains("Input")) {
-      operations.push_back(std::move(json));
-    } else if (const Validity valid = add_event(json, line, events); !valid) {
+    auto json = parse_exact_json(row);
+    if (!json) {
+      return std::unexpected(
+          InputError{.line = line,
+                     .what = json_error_text(json.error(), "a JSON object, one event per line")});
+    }
+    if (json->contains("Input")) {
+      operations.push_back(std::move(*json));
+      operation_lines.push_back(line);
+    } else if (const Validity valid = add_event(*json, line, line, events); !valid) {
       return std::unexpected(InputError{.line = line, .what = valid.error()});
     }
     if (!operations.empty() && !events.history().operations().empty()) {
@@ -315,7 +394,8 @@ std::expected<History, InputError> read_json(std::string_view text) {
           InputError{.line = line, .what = "expected events or Porcupine's operations, not both"});
     }
   }
-  return operations.empty() ? events.take() : read_operations(operations);
+  return operations.empty() ? events.take()
+                            : read_operations(operations, operation_lines, diagnostics);
 }
 
 }  // namespace snowflk::sim

@@ -88,7 +88,7 @@ std::string_view first_line_of(std::string_view text) {
 
 class LineReader {
  public:
-  LineReader(bool is_log, SkippedLines& skipped) : is_log_(is_log), skipped_(skipped) {}
+  LineReader(bool is_log, ReadDiagnostics& diagnostics) : is_log_(is_log), events_(diagnostics) {}
 
   Validity add(std::string_view line, u64 number) {
     if (line.find_first_not_of(kBetweenWords) == std::string_view::npos) return {};
@@ -101,7 +101,7 @@ class LineReader {
     if (!is_comment && !is_log_ && !in_error_) {
       return std::unexpected("expected an event, such as 0 :invoke :write 1");
     }
-    skipped_.add(number);
+    events_.diagnostics().skipped.add(number);
     return {};
   }
   History take() { return events_.take(); }
@@ -112,7 +112,7 @@ class LineReader {
     const std::string_view process = take_word(text);
     const std::string_view type = take_word(text);
     if (process.starts_with(':')) {
-      if (process != ":nemesis") skipped_.add(number);
+      events_.skip_named_process(process.substr(1), type == ":invoke", number);
       in_error_ = std::ranges::count(text, '\t') > 2;  // f, value, and an error
       return {};
     }
@@ -147,13 +147,25 @@ class LineReader {
     if (!second.empty() && (needs_value || second.contains("\t:"))) {
       return std::unexpected("expected one event in a line, found two");
     }
+    check_trailing_text(type, text, number);
     in_error_ = !text.empty();
-    return add_edn_event(event, events_, skipped_);
+    return add_edn_event(event, events_);
+  }
+
+  /// Text after a value is the error column, or else the rest of a value that lacks its quotes.
+  void check_trailing_text(std::string_view type, std::string_view text, u64 number) {
+    EdnReader reader{text};
+    if ((type != ":invoke" && type != ":ok") || !reader.more()) return;
+    const bool is_error = text.contains('\t') || text.starts_with("  ") ||
+                          std::string_view{":[{"}.contains(reader.rest().front());
+    if (type == ":ok" && is_error) return;
+    events_.diagnostics().warn(
+        InputWarning::Kind::ignored_text, number,
+        "the text after the value is ignored: " + std::string{reader.rest().substr(0, 40)});
   }
 
   bool is_log_;
   bool in_error_ = false;  // the last event has an error, whose text may go on
-  SkippedLines& skipped_;
   HistoryEvents events_;
 };
 
@@ -175,8 +187,9 @@ bool has_jepsen_lines(std::string_view text) {
   return false;
 }
 
-std::expected<History, InputError> read_jepsen_lines(std::string_view text, SkippedLines& skipped) {
-  LineReader reader{!begins_like_event(first_line_of(text)), skipped};
+std::expected<History, InputError> read_jepsen_lines(std::string_view text,
+                                                     ReadDiagnostics& diagnostics) {
+  LineReader reader{!begins_like_event(first_line_of(text)), diagnostics};
   for (u64 number = 1; !text.empty(); ++number) {
     const Validity valid = reader.add(take_text_line(text), number);
     if (!valid) return std::unexpected(InputError{.line = number, .what = valid.error()});

@@ -7,44 +7,51 @@
 #include <fmt/ranges.h>
 
 #include "sim/base/options.hpp"
+#include "sim/base/text/exact_json.hpp"
 #include "sim/base/text/printable.hpp"
 
 namespace snowflk::host::program {
 namespace {
 
 constexpr std::size_t kShownBytes = 100;
-/// Json::dump() calls itself for each level.
-constexpr int kDepthMax = 64;
 
-bool is_too_deep(const Json& value, int depth) {
-  if (!value.is_structured()) return false;
-  return depth == kDepthMax ||
-         std::ranges::any_of(value, [&](const Json& part) { return is_too_deep(part, depth + 1); });
+[[noreturn]] void refuse_line(std::string_view line, const sim::ExactJsonError& error) {
+  using Kind = sim::ExactJsonError::Kind;
+  const std::string shown = sim::printable(line, kShownBytes);
+  const std::string token = sim::printable(error.token, kShownBytes);
+  switch (error.kind) {
+    case Kind::syntax: break;
+    case Kind::too_deep:
+      throw WrongLine{fmt::format("writes JSON with more than {} levels", sim::kJsonDepthMax)};
+    case Kind::number_too_large:
+      throw WrongLine{
+          fmt::format("writes the number {}, which is too large (use a string)", token)};
+    case Kind::conflicting_key:
+      throw WrongLine{
+          fmt::format(R"(writes two different values for the key "{}" in `{}`)", token, shown)};
+  }
+  throw WrongLine{fmt::format(
+      "prints `{}`, which is no JSON object (other text belongs on standard error)", shown)};
 }
 
 }  // namespace
 
 void refuse_value(const Json& value, std::string_view name, std::string_view wanted) {
   throw WrongLine{fmt::format("writes {} as {}, which must be {}",
-                              sim::printable(value.dump(), kShownBytes), name, wanted)};
+                              sim::printable(sim::dump_exact_json(value), kShownBytes), name,
+                              wanted)};
 }
 
 Json object_in(std::string_view line) {
   const std::size_t end = line.find('\n');
-  Json object = Json::parse(line.substr(0, end), nullptr, false);
-  if (!object.is_object()) {
-    throw WrongLine{
-        fmt::format("prints `{}`, which is no JSON object (other text belongs on standard error)",
-                    sim::printable(line.substr(0, end), kShownBytes))};
-  }
+  auto object = sim::parse_exact_json(line.substr(0, end));
+  if (!object) refuse_line(line.substr(0, end), object.error());
+  if (!object->is_object()) refuse_line(line.substr(0, end), {});
   if (end != std::string_view::npos) {
     throw WrongLine{fmt::format("prints `{}` as a second line{}",
                                 sim::printable(line.substr(end + 1), kShownBytes), kOneLineEach)};
   }
-  if (is_too_deep(object, 0)) {
-    throw WrongLine{fmt::format("writes JSON with more than {} levels", kDepthMax)};
-  }
-  return object;
+  return std::move(*object);
 }
 
 void allow_keys(const Json& object, std::initializer_list<std::string_view> keys) {
@@ -57,8 +64,8 @@ void allow_keys(const Json& object, std::initializer_list<std::string_view> keys
 const Json& member_of(const Json& object, std::string_view key) {
   const auto found = object.find(key);
   if (found != object.end()) return *found;
-  throw WrongLine{
-      fmt::format("writes {} without \"{}\"", sim::printable(object.dump(), kShownBytes), key)};
+  throw WrongLine{fmt::format("writes {} without \"{}\"",
+                              sim::printable(sim::dump_exact_json(object), kShownBytes), key)};
 }
 
 u64 number_in(const Json& value, std::string_view name, u64 most) {

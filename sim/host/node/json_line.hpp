@@ -24,6 +24,7 @@ inline constexpr const char* kOneLineEach = " (each input gets one line, and sto
 /// `name` is what the program's author calls the value.
 [[noreturn]] void refuse_value(const Json& value, std::string_view name, std::string_view wanted);
 
+/// Print its values with sim::dump_exact_json().
 Json object_in(std::string_view line);
 void allow_keys(const Json& object, std::initializer_list<std::string_view> keys);
 const Json& member_of(const Json& object, std::string_view key);

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/base/text/exact_json.hpp"
 #include "sim/base/text/printable.hpp"
 #include "sim/base/user/node_failure.hpp"
 #include "sim/host/node/store_program.hpp"
@@ -11,6 +12,17 @@ namespace snowflk::host::program {
 namespace {
 
 constexpr u64 kProtocolVersion = 1;
+
+/// The order of its lists does not matter, because the program may have taken them from sets.
+std::string canonical_greeting(Json greeting) {
+  for (Json& value : greeting) {
+    if (!value.is_array()) continue;
+    std::multiset<std::string> items;
+    for (const Json& item : value) items.insert(sim::dump_exact_json(item));
+    value = items;
+  }
+  return sim::dump_exact_json(greeting);
+}
 
 }  // namespace
 
@@ -31,6 +43,10 @@ std::shared_ptr<NodeProcess> NodeProgram::process() {
 
 // The version and the kind come first, because others may have other keys.
 void NodeProgram::take_greeting(const Json& greeting) {
+  if (!greeting_.empty()) {
+    if (canonical_greeting(greeting) == greeting_) return;
+    refuse_value(greeting, "its greeting", "the same in every process");
+  }
   if (const Json& version = member_of(greeting, "protocol"); version != kProtocolVersion) {
     refuse_value(version, "\"protocol\"", fmt::format("{} for this snowflk", kProtocolVersion));
   }
@@ -47,6 +63,7 @@ void NodeProgram::take_greeting(const Json& greeting) {
   }
   std::ranges::sort(names);  // The program may have taken them from a set.
   messages_ = std::move(names);
+  greeting_ = canonical_greeting(greeting);
 }
 
 void NodeProgram::exchange(LineProcess& process,

@@ -40,6 +40,7 @@ class NodeProgram {
   void take_greeting(const Json& greeting);
 
   ProgramOptions options_;
+  std::string greeting_;  // of the first process, in canonical form
   std::vector<std::string> messages_;
   std::optional<AnyStore> store_;
   std::shared_ptr<NodeProcess> shared_;

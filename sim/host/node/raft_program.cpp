@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "core/kv/command.hpp"
+#include "sim/base/text/exact_json.hpp"
 #include "sim/host/node/node_program.hpp"
 #include "sim/systems/light/registers.hpp"
 
@@ -82,7 +83,7 @@ protocol::Role role_in(const Json& value) {
 void perform(const Json& call, Host& host) {
   if (is_call(call, "send", "TO, NAME, BODY")) {
     const u32 to = node_in(call[1], "the receiver");
-    host.send(to, text_in(call[2], "the name of a message"), call[3].dump());
+    host.send(to, text_in(call[2], "the name of a message"), sim::dump_exact_json(call[3]));
   } else if (is_call(call, "wake_at", "TIME")) {
     if (call[1].is_null()) return host.wake_at(protocol::Time::max());
     host.wake_at(Microseconds{number_in(call[1], "a time")});

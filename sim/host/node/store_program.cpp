@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "sim/base/options.hpp"
+#include "sim/base/text/exact_json.hpp"
 #include "sim/host/node/node_program.hpp"
 
 namespace snowflk::host::program {
@@ -65,8 +66,8 @@ stores::Fields shown_in(const Json& object) {
   if (!object.is_object() && !object.is_null()) refuse_value(object, "the fields", "an object");
   stores::Fields fields;
   for (auto field = object.begin(); field != object.end(); ++field) {
-    fields.emplace_back(field.key(),
-                        field->is_string() ? field->get<std::string>() : field->dump());
+    fields.emplace_back(
+        field.key(), field->is_string() ? field->get<std::string>() : sim::dump_exact_json(*field));
   }
   return fields;
 }
@@ -79,15 +80,17 @@ void perform_for_store(const Json& call, stores::Host& host) {
   const auto request = [&] { return number_in(call[1], "the id of a request"); };
   if (is("send", "TO, NAME, BODY")) {
     return host.send(node_in(call[1], "the receiver"), text_in(call[2], "the name of a message"),
-                     call[3].dump());
+                     sim::dump_exact_json(call[3]));
   }
   if (is("set_timer", "NAME, AFTER")) return host.set_timer(name(), span_in(call[2], "a time"));
   if (is("cancel_timer", "NAME")) return host.cancel_timer(name());
-  if (is("write", "NAME, VALUE")) return static_cast<void>(host.write(name(), call[2].dump()));
+  if (is("write", "NAME, VALUE")) {
+    return static_cast<void>(host.write(name(), sim::dump_exact_json(call[2])));
+  }
   if (is("remove", "NAME")) return static_cast<void>(host.remove(name()));
   if (is("reply", "ID, RESULT")) return host.reply(request(), result_in(call[2]));
   if (is("not_done", "ID, NODE")) return host.not_done(request(), node_in(call[2], "a node"));
-  if (is("agree", "NAME, VALUE")) return host.agree(name(), call[2].dump());
+  if (is("agree", "NAME, VALUE")) return host.agree(name(), sim::dump_exact_json(call[2]));
   if (is("fail", "TEXT")) return host.fail(name());
   if (is("reached", "NAME")) return host.reached(name());
   if (is("show", "LABEL, FIELDS")) return host.show(name(), shown_in(call[2]));

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "sim/base/system.hpp"
+#include "sim/base/text/exact_json.hpp"
 #include "sim/base/text/printable.hpp"
 #include "sim/base/user/node_failure.hpp"
 #include "sim/host/base/output.hpp"
@@ -19,13 +20,14 @@ namespace {
 
 /// Lists and objects come last, because a long text is cut.
 std::string fields_of(std::string_view /*name*/, std::string_view bytes) {
-  const Json body = Json::parse(bytes, nullptr, false);
+  const Json body = sim::parse_exact_json(bytes).value_or(Json{});
   if (!body.is_object()) return std::string{bytes};
   std::string text;
   for (const bool structured : {false, true}) {
     for (auto field = body.begin(); field != body.end(); ++field) {
       if (field->is_structured() != structured) continue;
-      text += fmt::format("{}{} {}", text.empty() ? "" : ", ", field.key(), field->dump());
+      text += fmt::format("{}{} {}", text.empty() ? "" : ", ", field.key(),
+                          sim::dump_exact_json(*field));
     }
   }
   return text;

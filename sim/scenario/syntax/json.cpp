@@ -3,52 +3,17 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <iterator>
 #include <utility>
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include "core/base/assert.hpp"
+#include "sim/base/text/line_cursor.hpp"
 #include "sim/scenario/syntax/plain_json.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {
-
-/// The parser reads one character beyond a number, which may be the end of its line. So `line` is
-/// the line of the character that was read last.
-struct Position {
-  u32 next_line = 1;
-  u32 line = 1;
-};
-
-class Cursor {
- public:
-  using iterator_category = std::input_iterator_tag;
-  using value_type = char;
-  using difference_type = std::ptrdiff_t;
-  using pointer = const char*;
-  using reference = const char&;
-
-  Cursor(const char* at, Position* position) : at_(at), position_(position) {}
-  reference operator*() const { return *at_; }
-  Cursor& operator++() {
-    position_->line = position_->next_line;
-    if (*at_ == '\n') position_->next_line += 1;
-    ++at_;
-    return *this;
-  }
-  Cursor operator++(int) {
-    const Cursor before = *this;
-    ++*this;
-    return before;
-  }
-  friend bool operator==(const Cursor& a, const Cursor& b) { return a.at_ == b.at_; }
-
- private:
-  const char* at_;
-  Position* position_;
-};
 
 /// Removes the start of a message of nlohmann's: "[json.exception.parse_error.101] parse error at
 /// line 1, column 2: ".
@@ -66,7 +31,7 @@ class Builder {
  public:
   using Json = nlohmann::json;
 
-  explicit Builder(const Position& position) : position_(position) {}
+  explicit Builder(const LinePosition& position) : position_(position) {}
 
   bool null() { return add(ValueKind::null) != nullptr; }
   bool boolean(bool value) { return add(ValueKind::boolean, &Value::boolean, value); }
@@ -146,7 +111,7 @@ class Builder {
     return path;
   }
 
-  const Position& position_;
+  const LinePosition& position_;
   Value root_;
   std::vector<Value*> open_;
   ParseError error_;
@@ -201,13 +166,13 @@ std::expected<Value, ParseError> parse_json(std::string_view text) {
   }
   const auto plain = plain_json(text);
   if (!plain) return std::unexpected(plain.error());
-  Position position;
+  LinePosition position;
   Builder builder{position};
   const char* const begin = plain->data();
   const char* const end = begin + plain->size();
   // The builder keeps the first error; what sax_parse returns says no more.
-  static_cast<void>(
-      nlohmann::json::sax_parse(Cursor{begin, &position}, Cursor{end, &position}, &builder));
+  static_cast<void>(nlohmann::json::sax_parse(LineCursor{begin, &position},
+                                              LineCursor{end, &position}, &builder));
   return builder.take();
 }
 

@@ -127,6 +127,9 @@ TEST_CASE("each form of Jepsen means the same as its EDN, with any line ends") {
       INFO(form);
       CHECK(listing_of(with_line_end(form, end)) == kJepsenMeaning);
     }
+    ReadDiagnostics diagnostics;
+    CHECK(read_history(form, diagnostics));
+    CHECK(diagnostics.warnings.empty());
   }
 }
 
@@ -160,8 +163,9 @@ TEST_CASE("a line that may be a damaged event is refused") {
 
 TEST_CASE("the lines that hold no event of a client are counted") {
   const auto skipped_in = [](std::string_view text) {
-    SkippedLines skipped;
-    REQUIRE(read_history(text, skipped));
+    ReadDiagnostics diagnostics;
+    REQUIRE(read_history(text, diagnostics));
+    const SkippedLines& skipped = diagnostics.skipped;
     return std::to_string(skipped.count) + " from " + std::to_string(skipped.first);
   };
   CHECK(skipped_in(as_jepsen_edn()) == "0 from 0");

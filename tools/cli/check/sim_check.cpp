@@ -1,6 +1,7 @@
 // `snowflk sim check HISTORY`: checks whether a recorded history is linearizable. The history may
 // come from any system; docs/test/HISTORIES.md describes the forms that can be read and written.
 #include <chrono>
+#include <cstdio>
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
@@ -119,15 +120,28 @@ auto with_clock(const std::string& what, Work work) {
   return work();
 }
 
+void print_diagnostics(const std::string& file, const sim::ReadDiagnostics& diagnostics) {
+  const sim::SkippedLines& skipped = diagnostics.skipped;
+  if (skipped.count != 0) {
+    complain(fmt::format("{}:{}: this line holds no event of a client; skipped lines: {}", file,
+                         skipped.first, skipped.count));
+  }
+  for (const sim::InputWarning& warning : diagnostics.warnings) {
+    const std::string more =
+        warning.count == 1 ? "" : fmt::format("; {} more like this", warning.count - 1);
+    complain(fmt::format("warning: {}:{}: {}{}", file, warning.line, warning.what, more));
+  }
+}
+
 Exit run_check(const CheckArguments& arguments) {
   const auto lost =
       overwriting({{"--to", arguments.export_file}, {"--page", arguments.page}}, arguments.file);
   if (lost) return refuse(*lost);
   const auto text = read_file(arguments.file);
   if (!text) return refuse(text.error());
-  sim::SkippedLines skipped;
+  sim::ReadDiagnostics diagnostics;
   auto history =
-      with_clock("reading the history", [&] { return sim::read_history(*text, skipped); });
+      with_clock("reading the history", [&] { return sim::read_history(*text, diagnostics); });
   if (history && arguments.initial) {
     history = sim::with_first_values(*history, *arguments.initial);
   }
@@ -135,13 +149,10 @@ Exit run_check(const CheckArguments& arguments) {
     return refuse(
         fmt::format("{}:{}: {}", arguments.file, history.error().line, history.error().what));
   }
-  if (skipped.count != 0) {
-    complain(fmt::format("{}:{}: this line holds no event of a client; skipped lines: {}",
-                         arguments.file, skipped.first, skipped.count));
-  }
+  print_diagnostics(arguments.file, diagnostics);
   if (!arguments.export_form.empty()) {
     const Exit exported = export_history(*history, arguments);
-    if (exported != Exit::pass || arguments.export_file == "-") return exported;
+    if (exported != Exit::pass) return exported;
   }
   const sim::LinearVerdict verdict =
       with_clock(fmt::format("looking for an order of {} operations", history->operations().size()),
@@ -153,8 +164,14 @@ Exit run_check(const CheckArguments& arguments) {
     });
     if (!overwrite_file(arguments.page, page)) return Exit::environment;
   }
-  return print_line(arguments.json ? as_json(*history, verdict) : report_text(*history, verdict),
-                    exit_of(verdict.judgement));
+  const std::string report =
+      arguments.json ? as_json(*history, verdict) : report_text(*history, verdict);
+  if (arguments.export_form.empty() || arguments.export_file != "-") {
+    return print_line(report, exit_of(verdict.judgement));
+  }
+  // Standard output holds only the exported history.
+  std::fputs((report + '\n').c_str(), stderr);
+  return exit_of(verdict.judgement);
 }
 
 }  // namespace

@@ -1,0 +1,38 @@
+// Parses and prints JSON without losing information. nlohmann::json::parse() rounds wide numbers,
+// keeps only the last value of a repeated key, and stops at a NUL byte.
+#pragma once
+
+#include <expected>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <nlohmann/json.hpp>
+
+#include "core/base/types.hpp"
+
+namespace snowflk::sim {
+
+/// Values are copied and printed recursively, so their depth is bounded.
+inline constexpr std::size_t kJsonDepthMax = 64;
+
+struct ExactJsonError {
+  enum class Kind : u8 { syntax, too_deep, number_too_large, conflicting_key };
+  Kind kind = Kind::syntax;
+  u64 line = 1;
+  std::string token;  // the number or the key
+};
+
+/// A number that 64 bits would round is stored as text: see wide_number(). If the root is an array,
+/// `element_lines` receives the line on which each element starts.
+std::expected<nlohmann::json, ExactJsonError> parse_exact_json(
+    std::string_view text, std::vector<u64>* element_lines = nullptr);
+
+/// The original text of `value`, if it is a number that 64 bits would round.
+std::optional<std::string> wide_number(const nlohmann::json& value);
+
+/// Use this instead of dump(), which cannot print wide numbers.
+std::string dump_exact_json(const nlohmann::json& value);
+
+}  // namespace snowflk::sim

@@ -1,0 +1,27 @@
+#include "sim/history/read/field_names.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "core/kv/command_table.hpp"
+
+namespace snowflk::sim {
+
+void UnreadFields::add(std::string_view name) {
+  static constexpr std::string_view kMetadata[] = {"process", "type", "f",      "time",  "index",
+                                                   "key",     "node", "client", "thread"};
+  constexpr std::size_t kNamesBytesMax = 100;
+  if (std::ranges::find(kMetadata, name) != std::end(kMetadata)) return;
+  for (const std::string_view near : {"k", "key", "keys", "register"}) {
+    if (kv::is_word(as_bytes(name), near)) key_like = name;
+  }
+  if (names.size() > kNamesBytesMax) return;
+  names += fmt::format("{}\"{}\"", names.empty() ? "" : ", ", name.substr(0, 40));
+}
+
+std::string UnreadFields::hint() const {
+  return names.empty() ? "" : fmt::format(" (ignored fields: {})", names);
+}
+
+}  // namespace snowflk::sim

@@ -1,0 +1,22 @@
+// Finds the fields of an event that may be a misnamed key, value or reply.
+//
+// Recorders add fields of their own, so an unknown field is reported only if a needed one is
+// absent.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+namespace snowflk::sim {
+
+struct UnreadFields {
+  std::string names;     // quoted and separated by commas; without the usual metadata
+  std::string key_like;  // the name of one that resembles "key"
+
+  /// Records a field other than the event's payload.
+  void add(std::string_view name);
+  /// " (ignored fields: ...)" to append to a warning, or nothing.
+  [[nodiscard]] std::string hint() const;
+};
+
+}  // namespace snowflk::sim
