@@ -64,10 +64,11 @@ std::optional<Distilled> distil(const Executor& executor, std::span<const Recipe
   Distilled made;
   std::vector<u32> numbers(kSignals.size() * Reached::kStatesPerSignal);  // from 1
   std::vector<Candidate> candidates;
-  const auto take = [&](std::size_t /*place*/, const Report& report) {
+  const auto take = [&](std::size_t place, const Report& report) {
     Candidate& one = candidates.emplace_back();
     if (report.violation) {
       made.failures.push_back(*report.violation);
+      made.corpus.push_back(worlds[place]);
       return true;
     }
     one.work = report.work;

@@ -52,6 +52,23 @@ int write_and_sync(const std::string& path, std::string_view text) {
   return error;
 }
 
+/// The regular file that `path` leads to or would create. Nothing: it must be written in place.
+std::optional<std::string> replaceable_file(std::filesystem::path path) {
+  std::error_code error;
+  const auto type = std::filesystem::status(path, error).type();
+  if (type != std::filesystem::file_type::regular &&
+      type != std::filesystem::file_type::not_found) {
+    return std::nullopt;
+  }
+  while (std::filesystem::is_symlink(path, error)) {
+    // /dev/stdout leads through /proc to a file that is open already.
+    const std::string directory = std::filesystem::canonical(path.parent_path(), error);
+    if (directory.starts_with("/proc/")) return std::nullopt;
+    path = path.parent_path() / std::filesystem::read_symlink(path, error);
+  }
+  return path.string();
+}
+
 }  // namespace
 
 FileProblem io_problem(const std::string& path, int error, Exit exit) {
@@ -81,30 +98,49 @@ std::expected<std::string, FileProblem> read_file(const std::string& path) {
   return text;
 }
 
-std::optional<FileProblem> write_file(const std::string& path, std::string_view text) {
-  std::error_code unknown;
-  const auto status = std::filesystem::symlink_status(path, unknown);
-  const bool is_replaced =
-      !std::filesystem::exists(status) || std::filesystem::is_regular_file(status);
-  const std::string written = is_replaced ? temporary_name(path) : path;
-  int error = write_and_sync(written, text);
-  if (is_replaced && error == 0 && std::rename(written.c_str(), path.c_str()) != 0) error = errno;
-  if (error == 0) return std::nullopt;
-  if (is_replaced) ::unlink(written.c_str());
-  return FileProblem{Exit::environment, fmt::format("{}: cannot be written: {}", path,
-                                                    std::generic_category().message(error))};
+int replace_file(const std::string& path, std::string_view text, Backup backup) {
+  const auto file = replaceable_file(path);
+  if (!file) return write_and_sync(path, text);
+  const std::string temporary = temporary_name(*file);
+  int error = write_and_sync(temporary, text);
+  struct stat old{};
+  if (::stat(file->c_str(), &old) == 0) ::chmod(temporary.c_str(), old.st_mode & ACCESSPERMS);
+  if (error == 0 && needs_backup(*file, backup, text)) error = make_backup(*file);
+  if (error == 0 && std::rename(temporary.c_str(), file->c_str()) != 0) error = errno;
+  if (error == 0) {
+    mark_as_own(*file);
+  } else {
+    ::unlink(temporary.c_str());
+  }
+  return error;
 }
 
-bool save_file(const std::string& path, std::string_view text) {
-  const auto problem = write_file(path, text);
+std::optional<FileProblem> write_file(const std::string& path, std::string_view text,
+                                      Backup backup) {
+  const int error = replace_file(path, text, backup);
+  if (error == 0) return std::nullopt;
+  return io_problem(path + ": cannot be written", error);
+}
+
+bool save_file(const std::string& path, std::string_view text, Backup backup) {
+  const auto problem = write_file(path, text, backup);
   if (problem) complain(problem->message);
   return !problem;
 }
 
-bool overwrite_file(const std::string& path, std::string_view text) {
-  if (write_and_sync(path, text) == 0) return true;
-  complain(path + ": cannot be written");
-  return false;
+int check_writable(const std::string& path) {
+  if (std::error_code error; std::filesystem::is_directory(path, error)) return EISDIR;
+  const auto file = replaceable_file(path);
+  const std::string changed =
+      file ? (std::filesystem::path{*file}.parent_path() / ".").string() : path;
+  return ::access(changed.c_str(), W_OK) == 0 ? 0 : errno;
+}
+
+int move_aside(const std::string& path) {
+  const auto file = replaceable_file(path);
+  if (!file || !needs_backup(*file, Backup::unless_reproducible, std::nullopt)) return 0;
+  if (const int error = make_backup(*file); error != 0) return error;
+  return ::unlink(file->c_str()) == 0 ? 0 : errno;
 }
 
 std::string temporary_name(const std::string& path) {

@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "sim/host/base/backup.hpp"
 #include "sim/host/base/exit_codes.hpp"
 
 namespace snowflk::host {
@@ -25,14 +26,22 @@ Exit refuse(const FileProblem& problem);
 /// Reads a file; `-` is standard input.
 std::expected<std::string, FileProblem> read_file(const std::string& path);
 
-/// Replaces the file in one step, so that nobody ever sees a part of `text`. A link, a pipe or a
-/// device is not replaced: `text` is written to where it leads.
-std::optional<FileProblem> write_file(const std::string& path, std::string_view text);
-
+/// Replaces the file atomically, after a backup if it needs one. A symbolic link is followed. A
+/// pipe or a device is written to. Returns 0, or the errno of the failure.
+int replace_file(const std::string& path, std::string_view text,
+                 Backup backup = Backup::unless_reproducible);
+/// The same, but returns a message.
+std::optional<FileProblem> write_file(const std::string& path, std::string_view text,
+                                      Backup backup = Backup::unless_reproducible);
 /// The same, but prints the error and returns false.
-bool save_file(const std::string& path, std::string_view text);
-/// Writes the file in place. Prints an error and returns false if that fails.
-bool overwrite_file(const std::string& path, std::string_view text);
+bool save_file(const std::string& path, std::string_view text,
+               Backup backup = Backup::unless_reproducible);
+
+/// Returns the errno with which replace_file() would fail to create the file, or 0.
+int check_writable(const std::string& path);
+/// For a writer that cannot use replace_file(): moves the file to its backup, if it needs one.
+/// Returns 0 or an errno.
+int move_aside(const std::string& path);
 
 /// A name beside `path` for a file that will be renamed to `path` when it is complete. Each process
 /// gets a different one.

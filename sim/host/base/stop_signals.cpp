@@ -14,6 +14,9 @@ namespace snowflk::host {
 namespace {
 
 constexpr int kSignals[] = {SIGTERM, SIGINT};
+/// These are left alone if they are ignored, as under nohup, or if a user's program handles them.
+/// Batch schedulers send the last three before they kill a job.
+constexpr int kOptionalSignals[] = {SIGHUP, SIGQUIT, SIGXCPU, SIGUSR1, SIGUSR2};
 constexpr int kSameRequestMs = 1000;
 constexpr int kTimeToFinishMs = 1500;
 
@@ -41,6 +44,8 @@ std::sig_atomic_t now_ms() {
 void note(int signal) {
   if (stop_state().asked_at == 0) stop_state().asked_at = now_ms();
   if (now_ms() - stop_state().asked_at < kSameRequestMs) return;
+  // The others repeat without anybody asking, and must not cut the saving short.
+  if (signal != SIGINT && signal != SIGTERM && signal != SIGQUIT) return;
   std::signal(signal, SIG_DFL);
   std::raise(signal);
 }
@@ -56,6 +61,13 @@ void handle_with(void (*handler)(int)) {
   struct sigaction action = {};
   action.sa_handler = handler;
   for (const int signal : kSignals) ::sigaction(signal, &action, nullptr);
+  for (const int signal : kOptionalSignals) {
+    struct sigaction old = {};
+    ::sigaction(signal, nullptr, &old);
+    if (old.sa_handler == SIG_DFL || old.sa_handler == note || old.sa_handler == exit_at_once) {
+      ::sigaction(signal, &action, nullptr);
+    }
+  }
 }
 
 }  // namespace

@@ -1,10 +1,11 @@
-// SIGTERM and SIGINT as a request to stop, which long work checks now and then.
+// Termination signals as a request to stop, which long work checks now and then.
 #pragma once
 
 namespace snowflk::host {
 
-/// While this object exists, the first signal is only noted. Another one that comes a second later
-/// or more terminates the process at once; one that comes sooner is taken for the same request.
+/// While this object exists, the first signal is only noted. A SIGINT, SIGTERM or SIGQUIT that
+/// comes a second later or more terminates the process at once; one that comes sooner is taken for
+/// the same request.
 ///
 /// After a request the handler stays until the process ends, because the second of two signals may
 /// come when the work has already stopped.

@@ -3,13 +3,14 @@
 #include <cctype>
 #include <filesystem>
 #include <fstream>
+#include <map>
 #include <random>
-#include <sstream>
 
 #include <fmt/format.h>
 
 #include "core/base/hash.hpp"
 #include "sim/host/base/build_id.hpp"
+#include "sim/host/base/command_files.hpp"
 #include "snowflk/protocol.hpp"
 
 namespace snowflk::host {
@@ -26,16 +27,18 @@ u32 hash_of_file(const std::string& path) {
   return static_cast<u32>(hash);
 }
 
-/// It covers the command, and the files that its words name.
+/// Covers the command and its code, wherever that is located. It is computed once, so that a search
+/// does not attribute its earlier runs to code that was edited in the meantime.
 std::string command_suffix(const Target& target) {
+  thread_local std::map<std::string, std::string> suffixes;
   const std::string& command = target.user_code->command;
+  std::string& suffix = suffixes[command];
+  if (!suffix.empty()) return suffix;
   u64 hash = hash64(as_bytes(command), 0);
-  std::istringstream words{command};
-  std::error_code error;
-  for (std::string word; words >> word;) {
-    if (std::filesystem::is_regular_file(word, error)) hash = mix64(hash + hash_of_file(word));
+  for (const std::filesystem::path& path : files_of_command(command)) {
+    hash += hash64(as_bytes(path.filename().string()), hash_of_file(path));
   }
-  return fmt::format(".node.{:08x}", static_cast<u32>(hash));
+  return suffix = fmt::format(".node.{:08x}", static_cast<u32>(hash));
 }
 
 std::string executable_suffix(const Target& target) {

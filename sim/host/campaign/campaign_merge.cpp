@@ -103,6 +103,13 @@ u64 Merged::drop_old_builds() {
   return dropped;
 }
 
+bool Merged::includes(const Merged& other) const {
+  return std::ranges::all_of(other.shards_, [&](const auto& theirs) {
+    const auto ours = shards_.find(theirs.first);
+    return ours != shards_.end() && ours->second.so_far.ran >= theirs.second.so_far.ran;
+  });
+}
+
 KindCount Merged::count(const Kind& kind) const {
   KindCount sum;
   for (const auto& [key, shard] : shards_) {

@@ -98,6 +98,8 @@ class Merged {
   };
   [[nodiscard]] const std::map<std::string, Counters>& counters() const { return counters_; }
   [[nodiscard]] bool knows_counters(const ShardIdentity& identity) const;
+  /// Whether this has each shard of `other`, in the same or a later state.
+  [[nodiscard]] bool includes(const Merged& other) const;
   [[nodiscard]] KindCount count(const Kind& kind) const;
   [[nodiscard]] std::vector<CampaignSum> campaigns() const;
 
@@ -110,6 +112,8 @@ class Merged {
 /// Adds what `path` holds to `merged`: a results file, a merged file, or a directory with results
 /// files somewhere below it.
 std::optional<FileProblem> read_into(const std::string& path, Merged& merged);
+/// Writes a merged file. An earlier one needs no backup if `merged` includes it.
+std::optional<FileProblem> write_merged(const std::string& path, const Merged& merged);
 /// The lines of a merged file.
 std::string to_text(const Merged& merged);
 

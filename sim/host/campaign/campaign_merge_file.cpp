@@ -192,6 +192,15 @@ std::optional<FileProblem> read_into(const std::string& path, Merged& merged) {
   return std::nullopt;
 }
 
+std::optional<FileProblem> write_merged(const std::string& path, const Merged& merged) {
+  std::error_code error;
+  const std::string text = fs::is_regular_file(path, error) ? read_file(path).value_or("") : "";
+  Merged earlier;
+  const bool supersedes = !read_merged(path, text, earlier) && merged.includes(earlier);
+  return write_file(path, to_text(merged),
+                    supersedes ? Backup::never : Backup::unless_reproducible);
+}
+
 std::string to_text(const Merged& merged) {
   std::string text = fmt::format(R"x({{"schema":"{}"}})x", kMergedSchema) + "\n";
   for (const auto& [key, counters] : merged.counters()) {

@@ -259,8 +259,8 @@ std::optional<FileProblem> ShardResults::add(const ShardTotals& so_far,
 
 std::optional<FileProblem> ShardResults::save_state() {
   const ProgressLine state{.so_far = so_far_, .weak = weak_};
-  return write_file(directory_ + "/" + kStateName,
-                    begin_line_ + "\n" + progress_line(state) + "\n");
+  return write_file(directory_ + "/" + kStateName, begin_line_ + "\n" + progress_line(state) + "\n",
+                    Backup::never);
 }
 
 }  // namespace snowflk::host

@@ -92,6 +92,13 @@ Exit run_shard(const Loaded& loaded, const ShardIdentity& identity, const std::s
   if (problem) return refuse(*problem);
 
   ShardTotals totals = results.so_far();
+  // Depends on the kind of node: the fingerprint of a command cannot cover all that it loads.
+  if (totals.ran > 0 && !loaded.target.node_arguments.empty()) {
+    complain(
+        fmt::format("reusing the results of {} seeds, because no change of the node's files was "
+                    "found; a new --name runs them again",
+                    totals.ran));
+  }
   driver.resume({.passed = totals.passed, .failed = totals.failed, .traces = results.traces()});
   const auto take = [&, earlier_ns = totals.wall_ns](Finished& run) {
     add_run(totals, run, identity);

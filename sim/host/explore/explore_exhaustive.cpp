@@ -70,7 +70,8 @@ std::expected<Search, Exit> begin(const ExhaustiveArguments& arguments,
 
 /// Writes a new file beside `path`, and replaces `path` only when the new file is complete.
 bool checkpoint(const SearchProgress& progress, const std::string& path) {
-  const std::string beside = path + ".new";
+  // The name is fixed, so that killed searches do not pile up large files.
+  const std::string beside = fmt::format("{}{}search", path, kTemporaryInfix);
   std::ofstream file{beside, std::ios::binary};
   const bool saved = sim::exhaustive::save(progress, build_id(), [&](Bytes bytes) {
     return static_cast<bool>(file.write(reinterpret_cast<const char*>(bytes.data()),
@@ -122,9 +123,9 @@ class Watch {
   bool operator()(const SearchProgress& progress) {
     if (wanted_ && Clock::now() - shown_ > std::chrono::milliseconds(200)) {
       shown_ = Clock::now();
-      fmt::print(stderr, "\r\x1b[Kdepth {}: {} states, {} left to explore, {} a second ",
-                 progress.depth, progress.states(), progress.layer.count() + progress.next.count(),
-                 rate(progress));
+      show_status(fmt::format("depth {}: {} states, {} left to explore, {} a second ",
+                              progress.depth, progress.states(),
+                              progress.layer.count() + progress.next.count(), rate(progress)));
     }
     save_if_due(progress);
     return !StopSignals::asked() && !is_spent();
@@ -135,10 +136,12 @@ class Watch {
   }
   /// Prints the cost on standard error, because standard output is the same on every machine.
   void print_cost(const SearchProgress& progress) const {
-    if (wanted_) fmt::print(stderr, "\r\x1b[K");
-    fmt::print(stderr, "{} states a second, {} bytes a state, {} MiB, {} s\n", rate(progress),
-               progress.bytes() / std::max<u64>(progress.states(), 1), progress.bytes() >> 20U,
-               nanoseconds_spent() / 1'000'000'000);
+    clear_status();
+    const std::string cost =
+        fmt::format("{} states a second, {} bytes a state, {} MiB, {} s\n", rate(progress),
+                    progress.bytes() / std::max<u64>(progress.states(), 1), progress.bytes() >> 20U,
+                    nanoseconds_spent() / 1'000'000'000);
+    static_cast<void>(std::fputs(cost.c_str(), stderr));  // The terminal may have hung up.
   }
   [[nodiscard]] u64 nanoseconds_spent() const {
     return static_cast<u64>(
@@ -217,7 +220,7 @@ void write_scenario(const Target& target, const Bounds& bounds,
     complain("no scenario was written: " + text.error());
     return;
   }
-  if (!overwrite_file(arguments.scenario, *text)) return;
+  if (!save_file(arguments.scenario, *text)) return;
   report.scenario = arguments.scenario;
   const auto loaded = load_text(target, arguments.scenario, *text);
   if (!loaded) return;

@@ -45,7 +45,7 @@ OrExit<Loaded> load_explored(const Target& target, const std::string& scenario) 
 // ---- What was found -------------------------------------------------------------------------
 
 struct FoundRun {
-  std::string file;  // empty: it could not be written, and that has been printed
+  std::string file;  // empty: none was wanted, or an error has been printed
   sim::search::Failure failure;
   std::string how;  // "seed 7 of short, with "forks": [...]"
   std::string page;
@@ -64,10 +64,11 @@ std::optional<FoundRun> write_found(const Loaded& loaded, u64 seed, const std::s
   file.update(more);
   const std::string text = file.dump(2) + "\n";
   const std::string name = fmt::format("{}.{}.json", file_name_of(loaded, seed), found_as);
-  const std::string path = driver.failure_path(name);
+  const std::string path = driver.saves_failures() ? driver.failure_path(name) : name;
   const auto again = with_scope(load_text(loaded.target, path, text), {});
   if (!again) return std::nullopt;
-  const auto saved = driver.save_failure(name, again->text);
+  const auto saved =
+      driver.saves_failures() ? driver.save_failure(name, again->text) : std::string{};
   if (!saved) complain(saved.error().message);
   FoundRun found{.file = saved.value_or(""),
                  .failure = sim::search::try_out(again->scenario, seed).failure,
@@ -78,7 +79,7 @@ std::optional<FoundRun> write_found(const Loaded& loaded, u64 seed, const std::s
     Finished run;
     run.result.seed = seed;
     run.result.violation = {found.failure.property, found.failure.kind, found.failure.sentence};
-    if (saved && write_html_report(*again, seed, page, run)) found.page = page;
+    if (!found.file.empty() && write_html_report(*again, seed, page, run)) found.page = page;
     return found;
   }
   // A copy of a user's Raft has repeated its calls, and may have got other answers.
@@ -93,9 +94,10 @@ std::optional<FoundRun> write_found(const Loaded& loaded, u64 seed, const std::s
   return std::nullopt;
 }
 
-std::string lines_of_found(const Target& target, const FoundRun& found) {
+std::string lines_of_found(const Target& target, const FoundRun& found, bool wants_file) {
   const std::string what =
       fmt::format("{} does not hold: {}\n", found.failure.property, found.failure.sentence);
+  if (!wants_file) return what + fmt::format("found in {}\n", found.how);
   if (found.file.empty()) {
     return what + fmt::format("it could not be written as a scenario: {}\n", found.how);
   }
@@ -129,6 +131,7 @@ class Exploration {
       return refuse(fmt::format("{}: $.next: expected a whole number from 0 to {}", search_->resume,
                                 items()));
     }
+    driver_.resume({.passed = items_tried()});
     try_items(end_of_call());
     if (driver_.failed_to_start()) return Exit::environment;
     std::optional<FoundRun> found;
@@ -145,6 +148,9 @@ class Exploration {
  private:
   [[nodiscard]] bool is_endless() const { return strategy_->traits().endless; }
   [[nodiscard]] u64 items() const { return is_endless() ? kItemsMax : strategy_->items(); }
+  [[nodiscard]] u64 items_tried() const {
+    return explored_.next - (is_endless() ? explored_.seed : 0);
+  }
 
   // ---- Beginning and resuming ----
 
@@ -198,7 +204,7 @@ class Exploration {
     Json state = identity();
     SavedFields members{state};
     list_progress(members);
-    return save_file(search_->save, state.dump() + "\n");
+    return save_file(search_->save, state.dump() + "\n", Backup::never);
   }
 
   // ---- Trying items ----
@@ -228,8 +234,7 @@ class Exploration {
 
   [[nodiscard]] std::string status_text() const {
     const std::string of = is_endless() ? "" : fmt::format(" of {}", items());
-    return fmt::format("{}: {}{} tried, {}", strategy_->traits().name,
-                       explored_.next - (is_endless() ? explored_.seed : 0), of,
+    return fmt::format("{}: {}{} tried, {}", strategy_->traits().name, items_tried(), of,
                        time_text(driver_.elapsed()));
   }
 
@@ -271,10 +276,11 @@ class Exploration {
                          .complete = !found && explored_.next == items(),
                          .found = found.has_value()};
     std::string kept;
-    if (end.complete || (found && !found->file.empty())) remove_saved_search(search_->save);
+    const bool is_reported = found && (!found->file.empty() || !driver_.saves_failures());
+    if (end.complete || is_reported) remove_saved_search(search_->save);
     if (!end.complete && !found && search_->save != "none" && checkpoint()) kept = search_->save;
     std::string text = strategy_->headline(explored_) + '\n';
-    if (found) text += lines_of_found(*target_, *found);
+    if (found) text += lines_of_found(*target_, *found, driver_.saves_failures());
     if (driver_.interrupted() && !end.complete) text += "stopped: by a signal\n";
     if (!kept.empty()) text += resume_line(*target_, strategy_->traits().name, kept);
     driver_.print_text(text);

@@ -1,7 +1,7 @@
 #include "sim/host/hunt/corpus_files.hpp"
 
 #include <filesystem>
-#include <set>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -57,16 +57,32 @@ std::optional<FileProblem> read_corpora(const std::string& directory, Corpus& co
   if (error) return FileProblem{.message = fmt::format("{}: {}", directory, error.message())};
   for (const std::string& path : paths) {
     const auto text = read_file(path);
+    // A running hunt has just replaced its checkpoint.
+    if (!text && !fs::exists(fs::symlink_status(path, error))) continue;
     if (!text) return text.error();
     if (auto problem = parse_corpus(path, *text, corpus)) return problem;
   }
   return std::nullopt;
 }
 
-bool add_corpus(const std::string& directory, const Corpus& corpus) {
-  if (corpus.empty()) return true;
-  const std::string text = corpus_text(corpus);
-  return save_file(fmt::format("{}/{:016x}.corpus", directory, hash64(as_bytes(text), 0)), text);
+CorpusWriter::CorpusWriter(std::string directory, const Corpus& known)
+    : directory_(std::move(directory)) {
+  for (const sim::hunt::Recipe& recipe : known) known_.insert(print(recipe));
+}
+
+bool CorpusWriter::save(const Corpus& worlds) {
+  if (directory_.empty()) return true;
+  for (const sim::hunt::Recipe& recipe : worlds) {
+    if (known_.insert(print(recipe)).second) added_.push_back(recipe);
+  }
+  if (added_.empty()) return true;
+  const std::string text = corpus_text(added_);
+  const std::string path = fmt::format("{}/{:016x}.corpus", directory_, hash64(as_bytes(text), 0));
+  std::error_code ignored;  // A leftover checkpoint only repeats worlds.
+  if (path == path_ && std::filesystem::exists(path, ignored)) return true;
+  if (!save_file(path, text)) return false;
+  if (path != path_) std::filesystem::remove(std::exchange(path_, path), ignored);
+  return true;
 }
 
 }  // namespace snowflk::host

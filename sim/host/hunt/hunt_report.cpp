@@ -38,15 +38,10 @@ void shrink_failure(const Target& target, const std::string& stem, u32 jobs, Fai
   effort.clear();
   if (!minimal) return complain(minimal.error().message);
   if (file.last()) files.shrunk = file.path();
+  if (StopSignals::asked()) return;  // Writing the report has no time limit.
   if (write_shrunk_report(stem + ".html", *failed, file, failure, *minimal, effort)) {
     files.page = stem + ".html";
   }
-}
-
-/// Another failure in the same world gets another name.
-std::string stem_of(const FailureGroup& group) {
-  const u64 hash = hash64(as_bytes(print(group.first) + group.violation.sentence), 0);
-  return fmt::format("snowflk-hunt-{:08x}", static_cast<u32>(hash));
 }
 
 /// The scenario is printed before it is shrunk, because that may take minutes.

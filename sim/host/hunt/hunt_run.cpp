@@ -12,6 +12,8 @@ namespace snowflk::host {
 
 namespace {
 
+constexpr std::chrono::seconds kCorpusSaveInterval{3};
+
 sim::hunt::Report report_of(const sim::SeedResult& result) {
   if (result.status == sim::RunStatus::finished) return unpack<sim::hunt::Report>(result.text);
   sim::hunt::Report report;
@@ -37,22 +39,42 @@ sim::hunt::Executor executor_of(SearchDriver& driver, const sim::hunt::Subject& 
   return {.subject = subject, .run = run};
 }
 
+void announce_failure(const sim::hunt::Subject& subject, const sim::hunt::FailureGroup& group,
+                      SearchDriver& driver) {
+  driver.clear_status();
+  if (driver.saves_failures()) {
+    const auto saved =
+        driver.save_failure(stem_of(group) + ".json", scenario_text(subject, group.first));
+    if (!saved) complain(saved.error().message);
+  }
+  complain(fmt::format("run {} breaks {}; its line for a corpus is: {}", group.run,
+                       group.violation.property, print(group.first)));
+}
+
 }  // namespace
 
+std::string stem_of(const sim::hunt::FailureGroup& group) {
+  const u64 hash = hash64(as_bytes(print(group.first) + group.violation.sentence), 0);
+  return fmt::format("snowflk-hunt-{:08x}", static_cast<u32>(hash));
+}
+
 sim::hunt::Tally run_hunt(SearchDriver& driver, const sim::hunt::Subject& subject,
-                          sim::hunt::HuntOptions options) {
+                          sim::hunt::HuntOptions options, CorpusWriter& corpus) {
   options.seed = driver.shard_seed(options.seed);
   const Budget budget = driver.options().budget;
   sim::hunt::Tally tally;
   std::size_t announced = 0;
-  const auto status = [&] {
-    // Failure files are written at the end, which may be hours away.
+  std::chrono::nanoseconds next_save = kCorpusSaveInterval;
+  const auto checkpoint = [&] {
     for (; options.keeps_going && announced < tally.failures.size(); ++announced) {
-      const sim::hunt::FailureGroup& group = tally.failures[announced];
-      driver.clear_status();
-      complain(fmt::format("run {} breaks {}; its line for a corpus is: {}", group.run,
-                           group.violation.property, print(group.first)));
+      announce_failure(subject, tally.failures[announced], driver);
     }
+    if (driver.elapsed() < next_save) return;
+    // After an error the interval grows, so that the messages do not flood the output.
+    next_save = driver.elapsed() * (corpus.save(tally.kept) ? 1 : 2) + kCorpusSaveInterval;
+  };
+  const auto status = [&] {
+    checkpoint();
     const std::string left =
         budget ? time_text(std::chrono::ceil<std::chrono::seconds>(*budget - driver.elapsed()))
                : fmt::format("{} runs", options.runs_max - tally.runs);
@@ -96,8 +118,9 @@ Exit distil_into(const std::string& file, const sim::hunt::Subject& subject, con
   const std::string text = corpus_text(made->corpus) + "# " + line.line(false) + '\n';
   if (!save_file(file, text)) return Exit::environment;
   if (!made->failures.empty()) {
-    complain(fmt::format("{} of the worlds failed; a hunt with this --corpus shows how",
-                         made->failures.size()));
+    complain(
+        fmt::format("{} of the worlds failed and were kept; a hunt with this --corpus shows how",
+                    made->failures.size()));
   }
   return driver.finish(line, true);
 }

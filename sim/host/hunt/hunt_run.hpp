@@ -7,9 +7,14 @@
 
 namespace snowflk::host {
 
-/// Hunts until the driver stops, or the options allow no further run.
+/// Hunts until the driver stops, or the options allow no further run. Saves the scenario of each
+/// new failure at once, and the corpus periodically, so that even SIGKILL loses little.
 sim::hunt::Tally run_hunt(SearchDriver& driver, const sim::hunt::Subject& subject,
-                          sim::hunt::HuntOptions options);
+                          sim::hunt::HuntOptions options, CorpusWriter& corpus);
+
+/// The name of a failure's files, without an extension. Another failure in the same world has
+/// another.
+std::string stem_of(const sim::hunt::FailureGroup& group);
 
 /// Writes the best of `worlds` to `file`, and prints a summary.
 Exit distil_into(const std::string& file, const sim::hunt::Subject& subject, const Corpus& worlds,

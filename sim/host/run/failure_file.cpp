@@ -66,8 +66,8 @@ std::optional<sim::SeedResult> rerun_into(const Loaded& loaded, u64 seed,
 
 /// Gives a file its name if it is `whole`, and else removes it. Returns whether it is there.
 bool publish(const std::string& temporary, const std::string& path, bool whole) {
-  std::error_code error;
-  if (whole) std::filesystem::rename(temporary, path, error);
+  std::error_code error{whole ? move_aside(path) : 0, std::generic_category()};
+  if (whole && !error) std::filesystem::rename(temporary, path, error);
   if (error) complain(fmt::format("{}: cannot be written: {}", path, error.message()));
   if (whole && !error) return true;
   std::remove(temporary.c_str());
@@ -78,16 +78,14 @@ bool publish(const std::string& temporary, const std::string& path, bool whole) 
 
 bool write_html_report(const Loaded& loaded, u64 seed, const std::string& path,
                        const Finished& run) {
-  const std::string temporary = temporary_name(path);
   // A run that an assertion ends is shown up to there.
   std::optional<EndsAfter> end;
   if (!run.crash.empty()) end.emplace(events_in(run.failure_file));
   // So is one that a watcher has checked.
   if (!end && !loaded.scenario.checked) end.emplace(run.result.events);
-  const auto open = [&] { return page_file(temporary, &run); };
+  const auto open = [&] { return page_file(path, &run); };
   const auto done = rerun_into(loaded, seed, open, end ? &*end : nullptr);
-  const bool whole = done && done->status == sim::RunStatus::finished && !done->text.empty();
-  return publish(temporary, path, whole);
+  return done && done->status == sim::RunStatus::finished && !done->text.empty();
 }
 
 bool write_failure_trace(const Loaded& loaded, const std::string& path, Finished& run) {

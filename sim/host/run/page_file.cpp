@@ -12,7 +12,7 @@ namespace {
 class HtmlReportFile final : public RunFile {
  public:
   HtmlReportFile(const std::string& path, const Finished* outcome, std::string lesson)
-      : RunFile(path), outcome_(outcome), lesson_(std::move(lesson)) {}
+      : RunFile(path, Writing::atomic), outcome_(outcome), lesson_(std::move(lesson)) {}
   void begin(const Loaded& loaded, u64 seed) override {
     loaded_ = &loaded;
     columns_.emplace(loaded.scenario, sim::scenario::run_options(loaded.scenario, seed).nodes);

@@ -85,7 +85,7 @@ class TlaFile final : public RunFile {
 
 class HistoryFile final : public RunFile {
  public:
-  using RunFile::RunFile;
+  explicit HistoryFile(const std::string& path) : RunFile(path, Writing::atomic) {}
   void ended(const sim::World& world) override {
     // NDJSON is the one format that has a word for every command.
     buffer() += *sim::write_history(world.history(), sim::HistoryForm::ndjson);
@@ -121,10 +121,12 @@ class Watchers final : public sim::scenario::Watcher {
 
 }  // namespace
 
-RunFile::RunFile(const std::string& path)
-    : path_(path),
-      descriptor_(::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666)),
-      error_(descriptor_ < 0 ? errno : 0) {}
+RunFile::RunFile(const std::string& path, Writing writing)
+    : path_(path), error_(writing == Writing::atomic ? check_writable(path) : move_aside(path)) {
+  if (failed() || writing == Writing::atomic) return;
+  descriptor_ = ::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666);
+  if (descriptor_ < 0) error_ = errno;
+}
 
 RunFile::~RunFile() {
   if (descriptor_ >= 0) ::close(descriptor_);
@@ -140,7 +142,11 @@ void RunFile::flush() {
 }
 
 bool RunFile::close() {
-  flush();
+  if (descriptor_ >= 0) {
+    flush();
+  } else if (!failed()) {
+    error_ = replace_file(path_, buffer_);
+  }
   if (failed()) complain(io_problem(path_, error_).message);
   return !failed();
 }

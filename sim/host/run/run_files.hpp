@@ -16,8 +16,11 @@ namespace snowflk::host {
 /// Watches a run and writes one file.
 class RunFile : public sim::scenario::Watcher {
  public:
-  /// Creates the file, or empties it.
-  explicit RunFile(const std::string& path);
+  /// A streamed file grows with the run, so a crash leaves the events before it. An atomic one
+  /// appears in close(), and must not call drain() or flush().
+  enum class Writing : u8 { streamed, atomic };
+
+  explicit RunFile(const std::string& path, Writing writing = Writing::streamed);
   RunFile(const RunFile&) = delete;
   RunFile& operator=(const RunFile&) = delete;
   ~RunFile() override;
@@ -39,8 +42,8 @@ class RunFile : public sim::scenario::Watcher {
 
  private:
   std::string path_;
-  int descriptor_;
-  int error_;  // the errno of the first failure, or 0
+  int descriptor_ = -1;  // of a streamed file
+  int error_;            // the errno of the first failure, or 0
   std::string buffer_;
 };
 

@@ -81,7 +81,7 @@ bool SearchDriver::run_batch(sim::SeedRange items, const std::function<std::stri
   const u64 jobs = std::clamp<u64>(options_.jobs, 1, size_of(items));
   if (sim::run_seeds(items, static_cast<u32>(jobs), timed_work, emit, poll)) return more;
   failed_to_start_ = true;
-  if (!policy_.start_error.empty()) complain(policy_.start_error);
+  if (policy_.interactive) complain("no worker process could be started");
   return false;
 }
 
@@ -167,6 +167,11 @@ void SearchDriver::print_text(std::string_view text) {
 }
 
 Exit SearchDriver::finish(const Summary& line, bool complete) {
+  if (is_inconclusive()) {
+    complain(
+        fmt::format("inconclusive: no run was completed, so nothing was tested{}",
+                    is_budget_spent() ? "; raise --budget, or check whether a node hangs" : ""));
+  }
   if (!options_.json || policy_.json_summary) out_.line(line.line(options_.json));
   return out_.finish(exit_code(complete));
 }
@@ -183,6 +188,7 @@ bool SearchDriver::is_budget_spent() const {
 
 Exit SearchDriver::exit_code(bool complete) const {
   if (policy_.scheduler_exit_codes && !complete && interrupted()) return Exit::unfinished;
+  if (is_inconclusive()) return policy_.scheduler_exit_codes ? Exit::found : Exit::unfinished;
   if (summary_.failed > 0) {
     return policy_.scheduler_exit_codes ? Exit::found : summary_.first_failure;
   }

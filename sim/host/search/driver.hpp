@@ -32,7 +32,7 @@ struct SearchOptions {
   Budget budget{};
   Shard shard{};
   u64 failures_max = 0;    // run_seeds() stops after this many; 0: no limit
-  std::string failures{};  // the directory for failure files
+  std::string failures{};  // the directory for failure files, or "none"
   bool json = false;
 };
 
@@ -92,7 +92,7 @@ class SearchDriver {
   void run_seeds(sim::SeedRange seeds, u32 twice_ppm, const RunSeed& run_seed,
                  const std::function<bool(Finished&)>& take);
 
-  [[nodiscard]] bool saves_failures() const { return policy_.no_directory != options_.failures; }
+  [[nodiscard]] bool saves_failures() const { return options_.failures != "none"; }
   /// Creates the directory for failure files, and returns the path of `name` in it.
   [[nodiscard]] std::string failure_path(const std::string& name) const;
   /// Writes a failure file, and returns its path.
@@ -105,6 +105,7 @@ class SearchDriver {
   /// Prints `text` at once, unless the output is JSON.
   void print_text(std::string_view text);
   /// Prints the summary, and returns the exit code. `complete`: no item is left to run.
+  /// A search that has completed no run is inconclusive, and does not pass.
   [[nodiscard]] Exit finish(const Summary& line, bool complete);
   /// Removes the progress line, so that a result can be printed.
   void clear_status() { status_.clear(); }
@@ -118,6 +119,7 @@ class SearchDriver {
 
  private:
   [[nodiscard]] Exit exit_code(bool complete) const;
+  [[nodiscard]] bool is_inconclusive() const { return summary_.runs() == 0 && !interrupted(); }
   [[nodiscard]] bool is_budget_spent() const;
   void record(const Finished& run);
 

@@ -1,28 +1,23 @@
 // How the searches differ from one another. The driver applies these rules.
 #pragma once
 
-#include <optional>
-#include <string_view>
-
 #include "core/base/types.hpp"
 
 namespace snowflk::host {
 
 struct SearchPolicy {
-  /// Handles SIGINT and SIGTERM, and shows progress on a terminal.
+  /// Handles termination signals, prints errors, and shows progress on a terminal.
   bool interactive = false;
   /// The budget counts the CPU time of completed work instead of wall-clock time.
   bool cpu_budget = false;
   /// The search has no end of its own, so using up its budget is a pass.
   bool endless = false;
-  /// Every failure exits with Exit::found, and an interruption takes precedence over it.
+  /// A failed or inconclusive search exits with Exit::found, unless it was interrupted.
   bool scheduler_exit_codes = false;
   /// Reports a call of the user's code that does not return.
   bool times_user_code = true;
   /// With --json, the summary is printed too.
   bool json_summary = true;
-  /// This name of the directory for failure files means that none are written.
-  std::optional<std::string_view> no_directory{};
   /// The printed paths of failure files are normalized: "x.json" instead of "./x.json".
   bool normalizes_paths = false;
   /// How many failures leave a trace.
@@ -31,29 +26,15 @@ struct SearchPolicy {
   bool traces_by_kind = false;
   /// Assertions and crashes leave a trace too.
   bool traces_crashes = false;
-  /// Printed if no worker can be started. Empty: the caller reports it.
-  std::string_view start_error{};
 };
 
-inline constexpr SearchPolicy kLibraryPolicy{.no_directory = ""};
+inline constexpr SearchPolicy kLibraryPolicy{};
 inline constexpr SearchPolicy kSwarmPolicy{
-    .interactive = true,
-    .json_summary = false,
-    .no_directory = "none",
-    .traces_max = 10,
-    .traces_crashes = true,
-    .start_error = "no process could be started for the seeds"};
-inline constexpr SearchPolicy kCampaignPolicy{.interactive = true,
-                                              .scheduler_exit_codes = true,
-                                              .traces_max = 4,
-                                              .traces_by_kind = true,
-                                              .start_error = kSwarmPolicy.start_error};
+    .interactive = true, .json_summary = false, .traces_max = 10, .traces_crashes = true};
+inline constexpr SearchPolicy kCampaignPolicy{
+    .interactive = true, .scheduler_exit_codes = true, .traces_max = 4, .traces_by_kind = true};
 inline constexpr SearchPolicy kHuntPolicy{
-    .interactive = true,
-    .endless = true,
-    .no_directory = "none",
-    .normalizes_paths = true,
-    .start_error = "no process could be started for the hunt"};
+    .interactive = true, .endless = true, .normalizes_paths = true};
 inline constexpr SearchPolicy kDistilPolicy{.interactive = true};
 
 constexpr SearchPolicy explore_policy(bool endless) {
@@ -61,8 +42,7 @@ constexpr SearchPolicy explore_policy(bool endless) {
           .cpu_budget = true,
           .endless = endless,
           .times_user_code = false,
-          .normalizes_paths = true,
-          .start_error = "no process could be started"};
+          .normalizes_paths = true};
 }
 
 }  // namespace snowflk::host

@@ -191,6 +191,15 @@ OrExit<Shard> wanted_shard(const std::string& shard, const std::string& shards, 
   return *found;
 }
 
+std::optional<u64> unsharded_job(const std::string& shard, const std::string& shards) {
+  const char* const variable = environment("SNOWFLK_SHARD");
+  if (!shard.empty() || !shards.empty() || (variable != nullptr && *variable != '\0')) {
+    return std::nullopt;
+  }
+  const char* const job = environment("PARALLEL_SEQ");
+  return job == nullptr ? std::nullopt : parse_number(job);
+}
+
 std::optional<sim::SeedRange> seeds_of(const sim::SeedRange& whole, const Shard& shard) {
   SNOWFLK_ASSERT(shard.index < shard.count);
   const u64 seeds = size_of(whole);

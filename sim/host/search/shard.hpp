@@ -45,6 +45,10 @@ const char* environment(const char* name);
 /// find_shard() for this process and its options --shard and --shards. Prints the problem.
 OrExit<Shard> wanted_shard(const std::string& shard, const std::string& shards, bool has_seeds);
 
+/// The number of this job of GNU parallel, from 1. Nothing: it is no such job, or --shard, --shards
+/// or SNOWFLK_SHARD tell the jobs apart already.
+std::optional<u64> unsharded_job(const std::string& shard, const std::string& shards);
+
 /// The seeds of `shard`. The ranges of the shards follow each other, and their lengths differ by at
 /// most one. Returns nothing if there are fewer seeds than shards.
 std::optional<sim::SeedRange> seeds_of(const sim::SeedRange& whole, const Shard& shard);

@@ -64,7 +64,7 @@ std::string world_for(const Target& target, const std::string& text) {
 void write_failure(const std::string& directory, SimResult& result) {
   const SearchDriver driver{kLibraryPolicy, {.failures = directory}};
   std::filesystem::path name = std::exchange(result.scenario_file, {});
-  if (!driver.saves_failures() || result.scenario.empty()) return;
+  if (directory.empty() || result.scenario.empty()) return;
   const auto write = [&](const std::string& text, std::string& path) {
     const auto saved = driver.save_failure(name, text);
     (saved ? path : result.remark) = saved ? *saved : saved.error().message;

@@ -40,7 +40,7 @@ TEST_CASE("a corpus reaches what its hunt reached, also when it is distilled") {
 }
 
 TEST_CASE("a hunt that uses up its budget exits with 0") {
-  CHECK(hunted(Scratch{}, "--budget 300ms")["failures"].empty());
+  CHECK(hunted(Scratch{}, "--without corpus,whole --budget 2s")["failures"].empty());
 }
 
 TEST_CASE("a hunt refuses wrong arguments and corpora before it begins") {

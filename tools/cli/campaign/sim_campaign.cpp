@@ -187,7 +187,7 @@ OrExit<Merged> merge_of(const std::vector<std::string>& from) {
 Exit merge(const MergeArguments& arguments) {
   const auto merged = merge_of(arguments.from);
   if (!merged) return merged.error();
-  if (const auto problem = write_file(arguments.into, to_text(*merged))) return refuse(*problem);
+  if (const auto problem = write_merged(arguments.into, *merged)) return refuse(*problem);
   return print_result(summary_of(*merged), exit_of(*merged));
 }
 

@@ -54,7 +54,7 @@ Exit export_history(const sim::History& history, const CheckArguments& arguments
     out.write(*text);
     return out.finish(Exit::pass);
   }
-  return overwrite_file(arguments.export_file, *text) ? Exit::pass : Exit::environment;
+  return save_file(arguments.export_file, *text) ? Exit::pass : Exit::environment;
 }
 
 /// The page of the history, with the longest order of each key.
@@ -162,7 +162,7 @@ Exit run_check(const CheckArguments& arguments) {
       const auto merged = sim::merge_calls(*history);
       return page_of(merged ? merged->history : *history, verdict, arguments);
     });
-    if (!overwrite_file(arguments.page, page)) return Exit::environment;
+    if (!save_file(arguments.page, page)) return Exit::environment;
   }
   const std::string report =
       arguments.json ? as_json(*history, verdict) : report_text(*history, verdict);

@@ -160,12 +160,12 @@ Exit Chaos::finish() {
   if (wrong) {
     out.line(verdict.sentence);
     const auto history = sim::write_history(history_, sim::HistoryForm::ndjson);
-    written = history && overwrite_file(name + ".ndjson", *history);
+    written = history && save_file(name + ".ndjson", *history, Backup::always);
     if (written) out.line(fmt::format("what clients saw: {}.ndjson (sim check)", name));
   }
   const std::string run = recording_.pack_for_file(
       "Real nodes met random faults while five clients used them.", repeat, verdict.sentence);
-  written = overwrite_file(name + ".html", page_with(run)) && written;
+  written = save_file(name + ".html", page_with(run), Backup::always) && written;
   if (written) out.line(fmt::format("to look at it: open {}.html", name));
   const auto unknown = std::ranges::count_if(history_.operations(), [](const sim::Operation& it) {
     return it.outcome != sim::Outcome::ok && it.outcome != sim::Outcome::failed;

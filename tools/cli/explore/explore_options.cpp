@@ -127,7 +127,9 @@ void add_runs_options(CLI::App& command, ExploreOptions& options) {
   group.add(kTryRuns, "--seed", runs.seed, "The seed, or the first of many");
   group.add_for_call(kTryRuns, "--budget-runs", runs.runs_max,
                      "Stop after this many runs; with --crash-points: after this many points");
-  group.add_for_call(kTryRuns, "--found", runs.found, "The directory for scenarios that fail")
+  group
+      .add_for_call(kTryRuns, "--found", runs.found,
+                    "The directory for scenarios that fail, or none")
       ->capture_default_str();
   PriorityArguments& priorities = options.priorities;
   group.add_number(kPriorities, "--depth", priorities.depth, {1, sim::kPriorityDepthMax},

@@ -19,7 +19,7 @@ namespace {
 struct HuntArguments {
   std::string budget = "30s";
   std::string runs;
-  std::string seed = "1";
+  std::string seed;  // empty: not given
   std::string shard;
   std::string shards;
   std::string corpus;
@@ -39,15 +39,23 @@ std::vector<std::string> parts_of_hunt() {
   return parts;
 }
 
-/// Removes the worlds that `known` has, and adds the others to it.
-void keep_unknown(Corpus& worlds, std::set<std::string>& known) {
+u64 default_hunt_seed(const HuntArguments& arguments) {
+  const auto job = unsharded_job(arguments.shard, arguments.shards);
+  if (!job || !arguments.distil.empty()) return 1;
+  complain(fmt::format("job {0} of GNU parallel hunts with --seed {0}", *job));
+  return *job;
+}
+
+void remove_duplicates(Corpus& worlds) {
+  std::set<std::string> known;
   std::erase_if(worlds, [&](const auto& recipe) { return !known.insert(print(recipe)).second; });
 }
 
 OrExit<sim::hunt::HuntOptions> hunt_options(const Target& target, const HuntArguments& arguments,
                                             const sim::hunt::Subject& subject,
                                             SearchOptions& search) {
-  const auto seed = parse_seed(arguments.seed);
+  const auto seed =
+      arguments.seed.empty() ? default_hunt_seed(arguments) : parse_seed(arguments.seed);
   if (!seed) return std::unexpected(refuse("--seed: " + seed.error()));
   const auto runs = arguments.runs.empty() ? UINT64_MAX : parse_seed(arguments.runs).value_or(0);
   if (runs == 0) return usage_error("--runs: expected a whole number above 0");
@@ -86,24 +94,23 @@ Exit run(const Target& target, const HuntArguments& arguments) {
   if (arguments.runs.empty()) search.budget = *budget;
   auto options = hunt_options(target, arguments, subject, search);
   if (!options) return options.error();
-  std::set<std::string> known;
-  keep_unknown(options->corpus, known);
+  remove_duplicates(options->corpus);
   if (!arguments.distil.empty()) {
     return distil_into(arguments.distil, subject, options->corpus, search.jobs);
   }
   SearchDriver driver{kHuntPolicy, search};
   if (driver.saves_failures() && !can_write_in(search.failures)) return Exit::environment;
   if (!arguments.corpus.empty() && !can_write_in(arguments.corpus)) return Exit::environment;
-  const sim::hunt::Tally tally = run_hunt(driver, subject, *options);
+  CorpusWriter corpus{arguments.corpus, options->corpus};
+  const sim::hunt::Tally tally = run_hunt(driver, subject, *options, corpus);
+  const bool is_saved = corpus.save(tally.kept);
   if (driver.failed_to_start()) return Exit::environment;
-  Corpus found = tally.kept;
-  keep_unknown(found, known);
-  const bool is_saved = arguments.corpus.empty() || add_corpus(arguments.corpus, found);
-  if (tally.runs <= options->corpus.size() && tally.failures.empty() && !search.json) {
-    complain(tally.runs == 0 ? "no run has ended in this time, so nothing was tested"
-                             : fmt::format("the hunt tried no new world: the {} of the corpus come "
-                                           "first; give it longer, or use --without corpus",
-                                           options->corpus.size()));
+  if (tally.runs > 0 && tally.runs <= options->corpus.size() && tally.failures.empty() &&
+      !search.json) {
+    complain(
+        fmt::format("the hunt tried no new world: the {} of the corpus come first; give it "
+                    "longer, or use --without corpus",
+                    options->corpus.size()));
   }
   const Exit exit = report_hunt(target, subject, driver, tally, !arguments.no_shrink);
   return !is_saved && exit == Exit::pass ? Exit::environment : exit;
@@ -120,7 +127,8 @@ void add_sim_hunt(CLI::App& sim, Action& action) {
       ->add_option("--runs", arguments->runs,
                    "Run so many worlds instead, with the same result each time")
       ->excludes("--budget");
-  command->add_option("--seed", arguments->seed, "Another seed gives another hunt [1]");
+  command->add_option("--seed", arguments->seed,
+                      "Another seed gives another hunt [1, or the job number under GNU parallel]");
   command->add_option("--shard", arguments->shard,
                       "This hunt is one of several, as in a campaign: 0/4 [0/1]");
   command->add_option("--shards", arguments->shards,
@@ -146,7 +154,7 @@ void add_sim_hunt(CLI::App& sim, Action& action) {
                    "Do not search, but write the best worlds of the corpus to this file")
       ->excludes("--budget", "--runs", "--seed", "--json", "--keep-going");
   add_scope_options(*command, arguments->scope);
-  for (const char* name : {"--runs", "--corpus", "--failures", "--distil"}) {
+  for (const char* name : {"--runs", "--seed", "--corpus", "--failures", "--distil"}) {
     command->get_option(name)->check(
         [](const std::string& text) { return text.empty() ? "the value is empty" : ""; });
   }

@@ -1,8 +1,6 @@
 #include "tools/cli/run/run_many.hpp"
 
 #include <algorithm>
-#include <cerrno>
-#include <fstream>
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
@@ -141,9 +139,8 @@ Exit run_many(const Loaded& loaded, const sim::SeedRange& seeds, const SeedsArgu
   const bool keeps_ledger = !arguments.ledger.empty();
   const std::string hidden = loaded.target.unsupported(sim::Inspection::fault_coverage);
   if (keeps_ledger && !hidden.empty()) return refuse(hidden);
-  // Fails before the runs begin. The file keeps its contents for now.
-  if (keeps_ledger && !std::ofstream{arguments.ledger, std::ios::app}) {
-    return refuse(io_problem(arguments.ledger, errno));
+  if (const int error = keeps_ledger ? check_writable(arguments.ledger) : 0; error != 0) {
+    return refuse(io_problem(arguments.ledger, error));
   }
 
   SearchDriver driver{kSwarmPolicy,
@@ -163,9 +160,8 @@ Exit run_many(const Loaded& loaded, const sim::SeedRange& seeds, const SeedsArgu
   if (driver.failed_to_start()) return out.finish(Exit::environment);
 
   if (keeps_ledger) {
-    std::ofstream file{arguments.ledger};
-    file << ledger_json(coverage.ledger, driver.summary().runs()) << std::flush;
-    if (!file) return refuse(io_problem(arguments.ledger, errno));
+    const std::string json = ledger_json(coverage.ledger, driver.summary().runs());
+    if (!save_file(arguments.ledger, json)) return Exit::environment;
     report_ledger(coverage.ledger, out);
   }
   if (!arguments.json && loaded.scenario.swarm) {
