@@ -29,8 +29,9 @@ quoted() { grep -oP '`[^`]+`' | tr -d '`'; }
 # These are the ways in which a check names its property. Another way needs a pattern here, and a
 # new property needs a row in sim/base/properties.hpp.
 reported_properties() {
-  local before='(property|Differ) =|ViolationKind::\w+,|(costs_time|disturbs)\(view,'
-  before+='|wrong_at\(now\(\),|\bwrong(_step)?\('
+  local before='(property|Differ) =|ViolationKind::\w+,'
+  before+='|(costs_time|violation_in|broken_rule)\(\s*view,'
+  before+='|wrong_at\(now\(\),|\b(wrong|violation_of)\('
   {
     grep -rhzoP "($before)\s*\K\"\w+\"|\"\w+\"(?=,\s*ViolationKind::)" sim tools/cli
     grep -rhzoP '(?s)\n\S+ property_of\([^;{]*\{.*?\n\}' sim tools/cli

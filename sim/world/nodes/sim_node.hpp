@@ -104,7 +104,9 @@ class SimNode : public DescribedNode {
   /// For the node's own system. REQUIRES: its class is exactly T.
   template <class T>
   [[nodiscard]] const T& as() const {
+#ifdef __cpp_rtti  // A mutated source is compiled without RTTI, as the core is.
     SNOWFLK_ASSERT(typeid(*this) == typeid(T));
+#endif
     return static_cast<const T&>(*this);
   }
 };
