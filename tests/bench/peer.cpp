@@ -37,7 +37,7 @@ Ours ours(bool protocol, u32 clients, Duration think) {
   options.workload.clients = clients;
   options.workload.operations = 1'000'000'000;
   options.workload.think_mean = think;
-  sim::system_of(nullptr, protocol).adopt(options, nullptr);
+  (protocol ? sim::raft_only_system() : sim::full_system()).adopt(options, nullptr);
   sim::World world{options};
   const auto checks = options.system->make_checks(options);
   const auto run_to = [&](u64 inputs) {

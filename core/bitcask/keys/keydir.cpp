@@ -98,7 +98,8 @@ std::optional<u64> Keydir::find(u64 hash, Bytes key) const {
 [[gnu::flatten]] std::optional<u64> Keydir::put(u64 hash, Bytes key, u64 value) {
   const u32 table = table_of(hash, key);
   const auto before = tables_[table].keys.put(hash, key, value);
-  if (before) return *before;  // g++ would copy the whole optional through memory, which stalls.
+  // NOLINTNEXTLINE(bugprone-optional-value-conversion): g++ copies an optional slowly, via memory.
+  if (before) return *before;
   size_ += 1;
   key_bytes_ += KeydirTable::stored_bytes(key);
   if (tables_[table].keys.is_full(table_keys_max_)) split(table);

@@ -126,8 +126,8 @@ std::expected<Json, ExactJsonError> parse_exact_json(std::string_view text,
   Json root;
   LinePosition position;
   ExactJsonBuilder builder{root, position, element_lines};
-  if (!Json::sax_parse(LineCursor{text.data(), &position},
-                       LineCursor{text.data() + text.size(), &position}, &builder)) {
+  if (!Json::sax_parse(LineCursor{std::to_address(text.begin()), &position},
+                       LineCursor{std::to_address(text.end()), &position}, &builder)) {
     return std::unexpected(builder.error());
   }
   if (text.contains('\0')) {

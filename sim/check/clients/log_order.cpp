@@ -98,6 +98,10 @@ class LogOrder {
     }
     // If the starting entry was lost, an equal command of a client may have taken its index.
     if (start) take_soonest(waiting, *start);
+    return find_unmatched(some, entries);
+  }
+
+  Finding find_unmatched(const typename Replay::Class& some, std::span<const u64> entries) const {
     for (const OperationId id : some.operations) {
       const bool answered = operation(id).outcome == Outcome::ok;
       if (!answered || positions_[id.value] != kNowhere) continue;

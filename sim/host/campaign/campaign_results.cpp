@@ -237,7 +237,7 @@ std::optional<FileProblem> ShardResults::open(const ShardIdentity& identity,
   return std::nullopt;
 }
 
-std::optional<FileProblem> ShardResults::append(const std::string& line) {
+std::optional<FileProblem> ShardResults::append(const std::string& line) const {
   const int error = write_all(results_, line + "\n");
   if (error != 0) return io_problem(path(), error);
   if (::fdatasync(results_) != 0) return io_problem(path(), errno);

@@ -76,7 +76,7 @@ class ShardResults {
  private:
   std::optional<FileProblem> take_lock();
   std::optional<FileProblem> prepare_directory();
-  std::optional<FileProblem> append(const std::string& line);
+  std::optional<FileProblem> append(const std::string& line) const;
 
   std::string directory_;
   int lock_ = -1;

@@ -31,7 +31,7 @@ std::optional<std::string> mistake_in(const TestCall& call) {
   const auto ms = options.endless_after.count();
   if (ms < 10 || ms > 10'000) return "endless_after: expected 10 ms to 10 seconds";
   if (call.property != nullptr && !*call.property) return "the property is an empty function";
-  const std::string hidden =
+  std::string hidden =
       sim::system_of(call.raft).unsupported_inspection(sim::Inspection::user_property, call.raft);
   if (call.property != nullptr && !hidden.empty()) return hidden;
   if (call.raft != nullptr) return sim::invalid(*call.raft);
