@@ -478,8 +478,10 @@ inline constexpr auto kCountedProperties = [] {
 
 /// Null if there is none.
 constexpr const PropertyRow* find_property(std::string_view name) {
-  const auto* const row = std::ranges::find(kProperties, name, &PropertyRow::name);
-  return row == kProperties.end() ? nullptr : row;
+  for (const PropertyRow& row : kProperties) {
+    if (row.name == name) return &row;
+  }
+  return nullptr;
 }
 
 /// A property with its kind, by default the first in its row. An undeclared name does not compile.
