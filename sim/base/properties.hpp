@@ -127,6 +127,9 @@ inline constexpr auto kProperties = [] {
      {PropertyFamily::user_raft, 10},
      {10, "Figure 2, AppendEntries, step 3 (section 5.3): a follower removes entries only from "
           "a conflict on, also if a message is late"}},
+    {"replication_progress", PropertyGroup::raft, "safety",
+     "If a user's Raft reports next and match indexes, they lie within the leader's log, and each "
+     "follower has the entry at its match index."},
     {"vote_once", PropertyGroup::raft, "safety",
      "A node votes once in a term, also after a crash. A vote is durable before it is sent.",
      {PropertyFamily::raft, 60},

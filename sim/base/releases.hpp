@@ -9,7 +9,7 @@
 
 namespace snowflk::sim {
 
-/// The release of each minor, from kOldestMinor on.
+/// The first release with each protocol version, from kOldestMinor on.
 inline constexpr std::array<std::string_view, 3> kReleases{"0.1", "0.2", "0.3"};
 static_assert(kOldestMinor + kReleases.size() - 1 == wire::kFrameMinor, "name the new release");
 
@@ -18,6 +18,27 @@ inline std::string release_text(u32 minor) {
   if (minor < kOldestMinor) return "an early snowflk";
   if (minor > wire::kFrameMinor) return "a future snowflk";
   return std::string{"snowflk "}.append(kReleases[minor - kOldestMinor]);
+}
+
+/// The values of a scenario's top-level key "release". 0.4 has the protocol version of 0.3.
+inline constexpr auto kReleaseChoices =
+    std::to_array<std::string_view>({"current", "0.2", "0.3", "0.4"});
+inline constexpr std::string_view kCurrentRelease = kReleaseChoices.back();
+
+/// Switches on what a server of that release does. Times and sizes are left alone.
+/// REQUIRES: `release` is one of kReleaseChoices, but not "current".
+inline void use_features_of(std::string_view release, NodeTimes& node) {
+  node.minor = release == "0.2" ? 5 : 6;
+  node.compacts = node.repairs = node.reserves = node.copies_hints = node.agrees_on_time = true;
+  node.scrub_interval = seconds(3600);
+  node.records_log_end = release == "0.4";
+}
+
+/// The release that nodes with these options run.
+inline std::string_view release_of(const NodeTimes& node) {
+  return node.minor == wire::kFrameMinor && node.records_log_end
+             ? kCurrentRelease
+             : kReleases[node.minor - kOldestMinor];
 }
 
 }  // namespace snowflk::sim

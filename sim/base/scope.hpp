@@ -1,4 +1,4 @@
-// Which part of the tests a user asks for: --nodes, --stage and --waive.
+// Which part of the tests a user asks for: --nodes, --stage, --waive and --time-scale.
 #pragma once
 
 #include <algorithm>
@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "core/base/types.hpp"
+#include "sim/base/virtual_time.hpp"
 
 namespace snowflk::sim {
 
@@ -16,13 +17,35 @@ enum class Stage : u8 { elections, replication, crashes, everything };
 inline constexpr auto kStageWords =
     std::to_array<std::string_view>({"elections", "replication", "crashes", "everything"});
 
+/// A time scale is the length of a system's longest timeout. The generator draws for this one.
+inline constexpr Duration kDefaultTimeScale = milliseconds(200);
+inline constexpr Duration kTimeScaleMax = seconds(600);
+inline constexpr u32 kFirstScaledGenerator = 14;
+inline constexpr const char* kValidTimeScales = "expected whole milliseconds from 10ms to 10m";
+constexpr bool is_time_scale(Duration scale) {
+  return milliseconds(10) <= scale && scale <= kTimeScaleMax &&
+         scale.value % milliseconds(1).value == 0;
+}
+
 struct Scope {
   u32 nodes_min = 1;
   u32 nodes_max = 9;
   Stage stage = Stage::everything;
   std::vector<std::string> waived{};
+  Duration time_scale{};  // 0: not set, which has the effect of kDefaultTimeScale
   friend bool operator==(const Scope&, const Scope&) = default;
 
+  [[nodiscard]] bool is_scaled() const {
+    return time_scale != Duration{0} && time_scale != kDefaultTimeScale;
+  }
+  /// Converts a duration that suits the default time scale.
+  [[nodiscard]] Duration scaled(Duration span) const {
+    constexpr i64 kUnit = milliseconds(1).value;
+    return is_scaled() ? span / (kDefaultTimeScale.value / kUnit) * (time_scale.value / kUnit)
+                       : span;
+  }
+  /// Like scaled(), but never shorter. For the waits of liveness checks.
+  [[nodiscard]] Duration stretched(Duration span) const { return std::max(span, scaled(span)); }
   [[nodiscard]] bool limits_size() const { return !has_size(1) || !has_size(Scope{}.nodes_max); }
   [[nodiscard]] bool has_size(u32 nodes) const { return nodes_min <= nodes && nodes <= nodes_max; }
   [[nodiscard]] bool waives(std::string_view property) const {

@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "core/base/state.hpp"
 #include "sim/base/fault_words.hpp"
 #include "sim/base/history.hpp"
 #include "sim/base/modes.hpp"
@@ -46,6 +47,19 @@ enum class CommandMix : u8 {
 
 /// Features of the commands and the testing API that look inside the nodes.
 enum class Inspection : u8 { tla_export, exhaustive_search, fault_coverage, user_property };
+
+/// How a run can expose state that a user's nodes keep in global variables.
+enum class Isolation : u8 {
+  none,
+  processes,      // Each start of a node gets a new process.
+  repeated_calls  // New objects periodically replace the nodes, and get the same calls again.
+};
+
+struct MeasuredTimeScale {
+  Duration scale;          // for Scope::time_scale
+  Duration ignored_timer;  // too long to fire in runs of that scale; 0 if there is none
+  SNOWFLK_STATE(scale, ignored_timer);
+};
 
 /// Parameters of the hunt and the shrinker. They affect their speed and yield, but no verdict.
 struct SearchTuning {
@@ -89,6 +103,13 @@ class System : public ScriptRules {
   [[nodiscard]] virtual bool ignores_option(std::string_view /*name*/) const { return false; }
   /// Adapts a world that the generator has drawn.
   virtual void adapt_drawn(WorldOptions& /*options*/, const AnyProtocol* /*user_code*/) const {}
+  /// Runs a user's nodes to find their time scale. They may crash or hang, so call it in a worker.
+  [[nodiscard]] virtual MeasuredTimeScale measure_time_scale(const AnyProtocol* /*user_code*/,
+                                                             const Scope& /*scope*/) const {
+    return {};
+  }
+  /// Fits the durations of a drawn world to the time scale of its scope.
+  virtual void apply_time_scale(WorldOptions& /*options*/) const {}
   /// After random changes to the valid world `before`, restores what the system needs to be live.
   virtual void fit_options(const WorldOptions& before, WorldOptions& options) const = 0;
 
@@ -100,6 +121,11 @@ class System : public ScriptRules {
   [[nodiscard]] virtual bool copies_cheaply(const WorldOptions& /*options*/) const { return true; }
   /// Called before the second run of a determinism check.
   virtual void before_second_run(const WorldOptions& /*options*/) const {}
+  [[nodiscard]] virtual Isolation isolation(const WorldOptions& /*options*/) const {
+    return Isolation::none;
+  }
+  /// REQUIRES: isolation() is `processes`.
+  virtual void use_process_per_start(const WorldOptions& /*options*/, bool /*enabled*/) const {}
   /// Whether nodes have connections to each other, besides datagrams.
   [[nodiscard]] virtual bool uses_streams() const { return false; }
   [[nodiscard]] virtual CommandMix commands(const WorldOptions& options) const = 0;
@@ -119,6 +145,10 @@ class System : public ScriptRules {
     return true;
   }
   [[nodiscard]] virtual bool may_lose_messages(const WorldOptions& /*options*/) const {
+    return true;
+  }
+  /// Whether a link may queue messages for a long time, and release them in any order.
+  [[nodiscard]] virtual bool may_hold_messages(const WorldOptions& /*options*/) const {
     return true;
   }
   /// The node that half of all faults target; by default the leader.

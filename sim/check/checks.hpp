@@ -20,6 +20,8 @@ struct StepRecord;
 
 /// How often nodes have reached each state that they name.
 using StateCounts = std::map<std::string, u64>;
+/// The first message of each kind of warning, by kind.
+using Warnings = std::map<std::string, std::string>;
 
 class Checks : public Polymorphic {
  public:
@@ -57,6 +59,7 @@ class Checks : public Polymorphic {
   [[nodiscard]] bool search_was_cut() const;
   [[nodiscard]] CheckedProperties& checked() { return checked_; }
   [[nodiscard]] virtual StateCounts reached() const { return {}; }
+  [[nodiscard]] const Warnings& warnings() const { return warnings_; }
   /// The run must break `property`, so the wrong steps that lead there need not end it.
   virtual void expect(const std::string& /*property*/) {}
   /// Whether the violation is waived. If so, it is recorded.
@@ -78,6 +81,8 @@ class Checks : public Polymorphic {
                           const StepView& /*view*/) {}
   virtual void check_history(const World& world, bool searches) = 0;
 
+  /// For behaviour that is suspicious but allowed.
+  void warn(const char* kind, const std::string& message) { warnings_.try_emplace(kind, message); }
   /// Ends the run, unless the property is waived.
   void keep(Finding&& finding) {
     if (finding) keep_violation(*std::move(finding));
@@ -90,6 +95,7 @@ class Checks : public Polymorphic {
   CheckedProperties checked_;
   Scope scope_;
   std::string waived_;
+  Warnings warnings_;
   FailedCopy failed_copy_;
   std::optional<Violation> violation_;
 };

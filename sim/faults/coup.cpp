@@ -1,6 +1,7 @@
 #include "sim/faults/coup.hpp"
 
 #include <algorithm>
+#include "sim/base/system.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -8,7 +9,8 @@ namespace {
 constexpr i64 kLooksPerTimeout = 128;
 
 Duration look_interval(const World& world) {
-  return world.options().node.election_timeout_max / kLooksPerTimeout;
+  return world.options().scope.stretched(world.options().node.election_timeout_max) /
+         kLooksPerTimeout;
 }
 
 }  // namespace
@@ -60,7 +62,9 @@ std::vector<Cut> Coup::cuts() const {
   const u32 all = (1U << world_.size()) - 1;
   const u32 first = set_of(fault_.node);
   const u32 friendly = world_.size() < 5 ? 0 : set_of(NodeId{fault_.order.ids[1]});
-  std::vector<Cut> cuts{Cut{.from = friendly, .to = first, .state = LinkState::jam}};
+  const bool holds = world_.system().may_hold_messages(world_.options());
+  std::vector<Cut> cuts{
+      Cut{.from = friendly, .to = first, .state = holds ? LinkState::jam : LinkState::drop}};
   if (part() == deposed) {  // a minority with the leader on one side
     u32 side = 0;
     for (const u8 id : fault_.order.all().first((world_.size() - 1) / 2)) {

@@ -84,7 +84,9 @@ void Breeder::fork(const Kept& parent, bool with_fault, Recipe& child) {
   if (child.forks.size() == Recipe::kPartsMax) child.forks.pop_back();
   with_fault = with_fault && !swarm::needs_steady_leader(options_of(subject_, child));
   child.forks.push_back({event, draw_number() % 1000, with_fault ? moment.node : 0});
-  child.end_ms = moment.ms + static_cast<u32>(octaves(prng_, 250, 3'999));
+  const Duration rest = milliseconds(static_cast<i64>(octaves(prng_, 250, 3'999)));
+  child.end_ms =
+      moment.ms + static_cast<u32>(subject_.scope.scaled(rest).value / milliseconds(1).value);
 }
 
 Breeder::Plan Breeder::plan() {
@@ -93,7 +95,12 @@ Breeder::Plan Breeder::plan() {
   std::vector<Kept>& kept = kept_[method.nodes->mode];
   if (method.name == kBySeed || kept.empty()) {
     const auto seed = static_cast<u32>(prng_.next());
-    return {{.nodes = method.nodes, .seed = seed, .generator = method.nodes->generator}, at};
+    const auto scale = static_cast<u32>(subject_.scope.time_scale.value / milliseconds(1).value);
+    return {{.nodes = method.nodes,
+             .seed = seed,
+             .generator = method.nodes->generator,
+             .time_scale_ms = scale},
+            at};
   }
   const Kept& parent = draw_parent(kept);
   Recipe child = parent.recipe;

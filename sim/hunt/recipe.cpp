@@ -91,6 +91,7 @@ std::span<const ChangeRow> change_rows() { return kChangeRows; }
 std::string print(const Recipe& recipe) {
   std::string line = fmt::format("{}{}", recipe.nodes->letter, recipe.seed);
   if (recipe.generator != Recipe::kImpliedGenerator) line += fmt::format(" g{}", recipe.generator);
+  if (recipe.time_scale_ms != 0) line += fmt::format(" t{}", recipe.time_scale_ms);
   for (const auto& [letter, number] : recipe.changes) line += fmt::format(" {}{}", letter, number);
   if (recipe.end_ms != 0) line += fmt::format(" e{}", recipe.end_ms);
   for (const auto& fork : recipe.forks) {
@@ -112,6 +113,7 @@ std::optional<Recipe> parse_recipe(std::string_view line) {
     if (letter == 'g') {
       recipe.generator = std::clamp(number, Recipe::kImpliedGenerator, kGeneratorVersion);
     }
+    if (letter == 't' && is_time_scale(milliseconds(number))) recipe.time_scale_ms = number;
     if (letter == 'e') recipe.end_ms = number;
     if (letter == 'f') {
       recipe.forks.push_back({number, take_number(rest), std::min(take_number(rest), kNodesMax)});
@@ -148,7 +150,9 @@ WorldOptions options_of(const Subject& subject, const Recipe& recipe) {
     find_change(letter)->apply(number, options);
     swarm::fit_to_model(before, options);
   }
-  swarm::limit_to(subject.scope, options);
+  Scope scope = subject.scope;
+  if (system.program(subject.user_code)) scope.time_scale = milliseconds(recipe.time_scale_ms);
+  swarm::limit_to(scope, options);
   if (recipe.end_ms != 0) options.chaos = std::min(options.chaos, milliseconds(recipe.end_ms));
   options.node.power_trials_ppm = system.tuning().node_probes_ppm;
   return options;

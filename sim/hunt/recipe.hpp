@@ -52,6 +52,7 @@ struct Recipe {
   const NodeKind* nodes = &kFullNodes;
   u32 seed = 0;
   u32 generator = kImpliedGenerator;
+  u32 time_scale_ms = 0;  // 0: the default
   std::vector<Change> changes{};
   u32 end_ms = 0;  // The faults stop at this time at the latest; 0: no limit.
   std::vector<scenario::ForkPoint> forks{};

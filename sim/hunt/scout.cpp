@@ -86,6 +86,7 @@ Report scout(const Subject& subject, const Recipe& recipe, Reached& reached, boo
   const WorldOptions options = options_of(subject, recipe);
   scenario::Scenario world;
   world.type = subject.type;
+  world.swarm = true;
   world.user_code = subject.user_code;
   world.deviations.forks = recipe.forks;
   const u64 die = hash64(as_bytes(print(recipe)), 0);
@@ -97,8 +98,7 @@ Report scout(const Subject& subject, const Recipe& recipe, Reached& reached, boo
   Scout watcher{*options.system, reached, report};
   code_tap = {.reached = &reached, .class_offset = die % 4 << 20};
   const MarkHandler before = set_mark_handler(reach_mark);
-  const auto result =
-      run_in(world, options, &watcher, nullptr, twice ? scenario::kFirstOfTwo : light);
+  auto result = run_in(world, options, &watcher, nullptr, twice ? scenario::kFirstOfTwo : light);
   set_mark_handler(before);
   code_tap.reached = nullptr;
   report.states.insert(report.states.end(), code_tap.found.begin(), code_tap.found.end());
@@ -112,6 +112,13 @@ Report scout(const Subject& subject, const Recipe& recipe, Reached& reached, boo
     report.violation =
         difference_of(result, run_in(world, options, nullptr, nullptr, scenario::kSecondOfTwo));
   }
+  // Starting processes is slow, so only half of the repeated runs are also isolated.
+  if (!report.violation && result.isolation != Isolation::none &&
+      die % (u64{2} * tuning.runs_per_determinism_check) == 0) {
+    report.violation =
+        check_global_state(result, run_in(world, options, nullptr, nullptr, scenario::kIsolated));
+  }
+  report.evidence = std::move(result.evidence);
   // A nondeterministic failure cannot be shrunk, so the nondeterminism is reported instead.
   if (tuning.repeats_failures && result.violation && result.violation->rule != kHangs) {
     const auto first = run_in(world, options, nullptr, nullptr, scenario::kFirstOfTwo);

@@ -7,6 +7,7 @@
 #include "sim/check/checks.hpp"
 #include "sim/hunt/reached.hpp"
 #include "sim/hunt/recipe.hpp"
+#include "sim/scenario/run/evidence.hpp"
 
 namespace snowflk::sim::hunt {
 
@@ -25,7 +26,8 @@ struct Report {
   std::vector<u32> states;
   std::vector<Moment> moments;  // the last few
   StateCounts named;            // by a user's store
-  SNOWFLK_STATE(violation, work, digest, states, moments, named);
+  scenario::Evidence evidence;
+  SNOWFLK_STATE(violation, work, digest, states, moments, named, evidence);
 };
 
 /// A system's own coverage signal. It lives for one run.

@@ -59,11 +59,12 @@ bool equal(const T& a, const T& b) {
 }
 
 /// As without(), but the nodes get the defaults of the scenario's form, and so keep its release.
-std::optional<WorldOptions> without_in_form(u32 form, const WorldOptions& options,
-                                            const Disturbance& gone) {
-  if (form == 1 || gone.name != "node") return without(options, gone);
+std::optional<WorldOptions> without_in_form(const scenario::Scenario& file,
+                                            const WorldOptions& options, const Disturbance& gone) {
+  const NodeTimes defaults = scenario::node_defaults(file);
+  if (defaults.minor == kOldestMinor || gone.name != "node") return without(options, gone);
   WorldOptions quieter = options;
-  quieter.node = scenario::node_defaults(form);
+  quieter.node = defaults;
   options.system->restrict_options(quieter);
   if (equal(quieter, options)) return std::nullopt;
   return quieter;
@@ -92,7 +93,7 @@ WorldOptions simpler_options(const scenario::Scenario& scenario, const WorldOpti
     std::vector<std::size_t> on;  // of `all`, from `next`
     std::vector<WorldOptions> simpler;
     for (std::size_t at = next; at < all.size(); ++at) {
-      if (auto quieter = without_in_form(scenario::form_of(scenario), best, all[at])) {
+      if (auto quieter = without_in_form(scenario, best, all[at])) {
         on.push_back(at);
         simpler.push_back(*std::move(quieter));
       }

@@ -46,6 +46,7 @@ void limit_to(const Scope& scope, WorldOptions& options) {
     options.faults.left_out_max = std::min(options.faults.left_out_max, minority_of(options.nodes));
   }
   if (scope.stage != Stage::everything) limit_to_stage(scope.stage, options);
+  options.system->apply_time_scale(options);
   options.system->limit_to_fault_model(options);
 }
 

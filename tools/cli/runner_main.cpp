@@ -10,7 +10,8 @@ snowflk::host::Exit snowflk::host::run_with_program(const Target&, ProgramOption
 
 int main(int argc, char** argv) {
   namespace cli = snowflk::host::cli;
-  static constexpr cli::Subcommand kCommands[] = {cli::with_node("run", cli::add_sim_run),
-                                                  cli::with_node("swarm", cli::add_sim_swarm)};
+  static constexpr cli::Subcommand kCommands[] = {
+      with_verdict(cli::with_node("run", cli::add_sim_run)),
+      with_verdict(cli::with_node("swarm", cli::add_sim_swarm))};
   return cli::run_command({}, kCommands, argc, argv);
 }

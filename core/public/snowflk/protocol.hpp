@@ -17,9 +17,35 @@
 #include <string_view>
 #include <vector>
 
+#include <optional>
 #include "snowflk/fields.hpp"
 
 namespace snowflk {
+namespace stores {
+
+inline constexpr std::uint32_t kAll = 100;
+inline constexpr std::uint32_t kMinority = 101;
+
+/// The fault model of a store or a Raft: the faults that it must survive. Random worlds stay within
+/// it. The defaults allow every fault.
+struct Survives {
+  std::uint32_t down = kAll;                // nodes that are down at the same time
+  std::uint32_t down_for_good = kMinority;  // nodes that never restart; one node always remains
+  bool restarts = true;                     // false: every crash is permanent
+  bool loss = true;                         // message loss and partitions
+  bool reordering = true;                   // of the messages between two nodes
+  bool duplicates = true;
+  bool pauses = true;       // A process or its disk stalls while its clock keeps running.
+  bool clock_jumps = true;  // A clock jumps ahead, or stands still for a while.
+  std::uint32_t drift_ppm = 50'000;
+  /// The maximum message delay, which also rules out pauses. 0: unbounded.
+  std::chrono::nanoseconds delay{};
+  /// How soon it must serve clients after the faults stop. The default grows with the time scale.
+  std::chrono::nanoseconds served_within = std::chrono::seconds{10};
+};
+
+}  // namespace stores
+
 namespace protocol {
 
 /// A reading of a server's own monotonic clock, or the span between two readings.
@@ -49,6 +75,14 @@ struct Status {
   std::uint64_t commit_index = 0;
   std::uint32_t leader = 0;  // whom it follows, for stories and pages; 0: it does not say
 };
+
+/// A leader's nextIndex and matchIndex for one follower.
+struct Progress {
+  std::uint64_t next_index = 1;
+  std::uint64_t match_index = 0;
+};
+
+using stores::Survives;
 
 /// These stay the same during a run.
 struct Settings {
@@ -105,6 +139,8 @@ class Host {
 ///
 ///   void on_written(protocol::Host&, std::uint64_t number);  // needed if a write completes later
 ///   static std::string describe(std::string_view name, std::string_view bytes);  // for pages
+///   protocol::Progress progress(std::uint32_t follower) const;  // checked while it leads
+///   static constexpr protocol::Survives survives{.reordering = false, .duplicates = false};
 ///   static constexpr bool copyable = true;  // A copy shares nothing with the original, and the
 ///                                           // class keeps no Host. Then a run forks faster.
 template <class Raft>
@@ -141,6 +177,11 @@ class AnyServer {
   /// For a server in another process: what it has printed in the last call, and whether it is gone.
   [[nodiscard]] virtual std::string_view printed() const { return {}; }
   [[nodiscard]] virtual bool is_lost() const { return false; }
+  /// Returns nullopt if the server does not report its progress.
+  [[nodiscard]] virtual std::optional<protocol::Progress> progress(
+      std::uint32_t /*follower*/) const {
+    return std::nullopt;
+  }
 };
 
 struct AnyStore;
@@ -155,6 +196,8 @@ struct AnyProtocol {
   std::string command{};
   void (*renew)() = nullptr;        // Servers that start later get a new process.
   const AnyStore* store = nullptr;  // Null for a Raft. A store (store_node.hpp) has no `start`.
+  const stores::Survives* survives = nullptr;  // of a Raft; null if it declares no fault model
+  void (*isolate)(bool) = nullptr;  // While true, each start of a node gets its own process.
 };
 
 int run_program(const AnyProtocol& raft, int argc, char** argv);
@@ -168,6 +211,16 @@ concept MeantAsProtocol = !requires { typename Raft::commands; } &&
 
 template <class Raft>
 concept SaysCopyable = requires { requires Raft::copyable; };
+
+template <class Raft>
+concept ReportsProgress = requires(const Raft& raft) {
+  { raft.progress(1U) } -> std::convertible_to<protocol::Progress>;
+};
+
+template <class Raft>
+concept DeclaresFaultModel = requires {
+  { &Raft::survives } -> std::convertible_to<const protocol::Survives*>;
+};
 
 template <Protocol Raft>
 class ServerOf final : public AnyServer {
@@ -199,6 +252,14 @@ class ServerOf final : public AnyServer {
   void read_entry(std::uint64_t index, protocol::Entry& into) const override {
     into = raft_.entry(index);
   }
+  [[nodiscard]] std::optional<protocol::Progress> progress(std::uint32_t follower) const override {
+    if constexpr (ReportsProgress<Raft>) return raft_.progress(follower);
+    return std::nullopt;
+  }
+  static const protocol::Survives* survives() {
+    if constexpr (DeclaresFaultModel<Raft>) return &Raft::survives;
+    return nullptr;
+  }
   [[nodiscard]] std::unique_ptr<AnyServer> copy() const override {
     if constexpr (SaysCopyable<Raft>) return std::make_unique<ServerOf>(raft_);
     return nullptr;
@@ -217,7 +278,8 @@ const AnyProtocol& protocol_of() {
       .messages = std::vector<std::string>(std::begin(Raft::messages), std::end(Raft::messages)),
       .copyable = detail::SaysCopyable<Raft>,
       .start = detail::ServerOf<Raft>::start,
-      .describe = detail::ServerOf<Raft>::describe};
+      .describe = detail::ServerOf<Raft>::describe,
+      .survives = detail::ServerOf<Raft>::survives()};
   return kProtocol;
 }
 

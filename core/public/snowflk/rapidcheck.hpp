@@ -28,8 +28,8 @@ inline rc::Gen<SimWorld> worlds() {
   return rc::gen::exec([between] {
     // Another seed is a different world, so a smaller seed would not help.
     const std::uint64_t seed = *rc::gen::noShrink(between(1, 1'000'000'000));
-    return choose_world(seed,
-                        [&](std::uint64_t low, std::uint64_t high) { return *between(low, high); });
+    return choose_current_world(
+        seed, [&](std::uint64_t low, std::uint64_t high) { return *between(low, high); });
   });
 }
 

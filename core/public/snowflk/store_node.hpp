@@ -38,24 +38,6 @@ struct Start {
   std::map<std::string, std::string> stored{};  // what is durable
 };
 
-inline constexpr std::uint32_t kAll = 100;
-inline constexpr std::uint32_t kMinority = 101;
-
-/// What a store claims to survive. Random worlds stay within it. The defaults claim the most.
-struct Survives {
-  std::uint32_t down = kAll;                // nodes that are down at the same time
-  std::uint32_t down_for_good = kMinority;  // The others must serve; one node always remains.
-  bool restarts = true;                     // false: each crash is for good
-  bool loss = true;                         // of messages, also by partitions
-  bool reordering = true;                   // of the messages between two nodes
-  bool duplicates = true;
-  bool pauses = true;       // of a process or its disk, while its clock goes on
-  bool clock_jumps = true;  // A clock jumps ahead, or stands still for a while.
-  std::uint32_t drift_ppm = 50'000;
-  Time delay{};  // No message takes longer, and nothing pauses; 0: there is no bound.
-  Time served_within = std::chrono::seconds{10};  // after the faults
-};
-
 using Fields = std::vector<std::pair<std::string, std::string>>;
 
 /// The machine of one node. It outlives the node. A wrong argument ends the run with the property

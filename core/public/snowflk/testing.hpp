@@ -6,7 +6,7 @@
 //
 // Worlds run in child processes. So a failed assertion, a crash or an endless command is a result,
 // and what your code changes in memory there is lost. These functions set no signal handler in the
-// calling process, and print nothing.
+// calling process, and print nothing but warnings.
 //
 // Every callback may use the assertions of Catch2, GoogleTest and RapidCheck. Include the framework
 // before this header: then the first failure ends its world, is shrunk, and fails the test. If a
@@ -59,6 +59,10 @@ struct SimOptions {
   std::uint64_t shrink_runs = 20'000;
   /// One call of your code counts as endless after so much processor time, at most 10 seconds.
   std::chrono::milliseconds endless_after{2000};
+  /// The longest timeout of your Raft or store, to which random worlds are scaled. 0: measured.
+  std::chrono::milliseconds time_scale{0};
+  /// A pass with a warning becomes "inconclusive".
+  bool strict = false;
 };
 
 struct SimResult {
@@ -71,7 +75,7 @@ struct SimResult {
 
   /// "pass"; or "safety", "liveness", "linearizability", "nondeterminism", or "assertion" (also for
   /// a crash). Nothing was judged after "mistake" (in the options, the type or the scenario) and
-  /// "environment" (no process could be started).
+  /// "environment" (no process could be started). "inconclusive": the runs tested nothing.
   std::string verdict;
   std::string property;      // what does not hold: "invariant"
   std::string sentence;      // how it was broken
@@ -85,6 +89,9 @@ struct SimResult {
   std::string scenario_file;  // where they were written; see SimOptions::failures
   std::string page_file;
   std::string remark;  // why it is not shrunk, or why its page or a file is missing
+
+  std::string evidence;  // of a pass: the operations that were answered and the faults injected
+  std::vector<std::string> warnings;  // about thin evidence; also printed to standard error
 
   /// Whether it passed.
   explicit operator bool() const { return verdict == "pass"; }
@@ -102,6 +109,11 @@ std::ostream& operator<<(std::ostream& out, const SimWorld& world);
 /// world. This is for generators, such as that of rapidcheck.hpp.
 SimWorld choose_world(std::uint64_t seed,
                       const std::function<std::uint64_t(std::uint64_t, std::uint64_t)>& choose);
+
+/// Like choose_world(), whose nodes run 0.1 or 0.2, but on the current release with snapshots and
+/// repair.
+SimWorld choose_current_world(
+    std::uint64_t seed, const std::function<std::uint64_t(std::uint64_t, std::uint64_t)>& choose);
 
 /// A cluster after one event. All of it is borrowed until the property returns.
 struct RunView {

@@ -23,12 +23,13 @@ constexpr FormatSignature kReproducibleFormats[] = {
     {R"({"schema":"snowflk.trace/)"},
     {R"({"schema":"snowflk.chain/)"},
     {R"({"schema":"snowflk.tla/)"},
-    {R"({"seeds":)", R"(,"pairs":{)"},      // --ledger
-    {"[\n", R"("args":{"name":"world"})"},  // --chrome
-    {R"((?<event>.*)\n(?<host>\S+))"},      // --shiviz
-    {"sequenceDiagram\n  participant n"},   // --mermaid
-    {"<!", "<title>snowflk"},               // HTML reports
-    {".TH ", "\n.nh\n.ad l\n.SH NAME\n"}};  // man pages
+    {R"({"seeds":)", R"(,"pairs":{)"},            // --ledger
+    {"[\n", R"("args":{"name":"world"})"},        // --chrome
+    {R"((?<event>.*)\n(?<host>\S+))"},            // --shiviz
+    {"sequenceDiagram\n  participant n"},         // --mermaid
+    {"<?xml", R"(<testsuites name="snowflk">)"},  // --junit
+    {"<!", "<title>snowflk"},                     // HTML reports
+    {".TH ", "\n.nh\n.ad l\n.SH NAME\n"}};        // man pages
 
 std::string first_bytes_of(const std::string& path, std::size_t count) {
   std::string bytes(count, '\0');

@@ -31,7 +31,8 @@ constexpr std::string_view meaning_of(Exit code) {
     case Exit::linearizability: return "the client history is not linearizable";
     case Exit::nondeterminism: return "the same seed gave two different runs";
     case Exit::assertion: return "an assertion failed, or the run crashed";
-    case Exit::unfinished: return "stopped before a verdict; can be resumed";
+    case Exit::unfinished:
+      return "no verdict: stopped early, inconclusive, or a warning with --strict";
     case Exit::diverged: return "a replay differs from its recording";
     case Exit::found: return "a campaign found failures; a retry finds them again";
   }

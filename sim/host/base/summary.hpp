@@ -32,6 +32,10 @@ class Summary {
     return words(fmt::format(" {}={}", key, value));
   }
   Summary& text(std::string_view key, bool value) { return text(key, value ? "yes" : "no"); }
+  /// Adds a count to the text, unless it is zero or the text has that key already.
+  Summary& text_once(std::string_view key, u64 count) {
+    return count == 0 || text_.contains(fmt::format(" {}=", key)) ? *this : text(key, count);
+  }
   /// Each word of `more` follows a space.
   Summary& words(std::string_view more) {
     text_ += more;

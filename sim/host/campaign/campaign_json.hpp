@@ -55,6 +55,16 @@ class JsonMembers {
     return from.is_array() && std::ranges::all_of(from, append);
   }
 
+  static bool take(const nlohmann::json& from, sim::scenario::OperationCounts& counts) {
+    return JsonMembers{from}.read_fields(counts).ok();
+  }
+  template <class T>
+  static bool take(const nlohmann::json& from, std::map<std::string, T>& map) {
+    bool ok = from.is_object();
+    for (auto at = from.begin(); ok && at != from.end(); ++at) ok = take(*at, map[at.key()]);
+    return ok;
+  }
+
   const nlohmann::json* object_;
   bool ok_;
 };

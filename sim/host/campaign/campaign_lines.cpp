@@ -36,6 +36,7 @@ std::string totals_json(const ShardTotals& so_far, u32 format) {
     out.member("excused", so_far.excused).member("undecided", so_far.undecided);
   }
   if (!so_far.ledger.empty()) write_list(out, "ledger", so_far.ledger);
+  if (so_far.evidence.runs != 0) write_evidence(so_far.evidence, out);
   out.end_object();
   return text;
 }
@@ -50,6 +51,12 @@ std::optional<ShardTotals> totals_of(const nlohmann::json& object, const ShardId
   }
   const bool has_fault_coverage = identity.ledger != 0 && so_far.ran != 0;
   if (has_fault_coverage) members.read("ledger", so_far.ledger);
+  if (object.contains("evidence")) {
+    Evidence& evidence = so_far.evidence;
+    JsonMembers saved{object["evidence"]};
+    saved.read_fields(evidence).read("operations", evidence.operations);
+    if (!saved.read("faults", evidence.faults).read("warnings", evidence.warnings).ok()) return {};
+  }
   const auto chain = parse_digest(digests);
   if (!members.ok() || !chain) return std::nullopt;
   so_far.digests = *chain;

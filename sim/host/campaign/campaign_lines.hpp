@@ -9,6 +9,7 @@
 
 #include "core/base/describe.hpp"
 #include "core/base/hash.hpp"
+#include "sim/host/run/verdict.hpp"
 #include "sim/host/search/shard.hpp"
 
 namespace snowflk::host {
@@ -50,6 +51,7 @@ struct ShardTotals {
   u64 excused = 0;
   u64 undecided = 0;
   std::vector<u64> ledger = {};  // their counts; empty: no --ledger, or no runs yet
+  Evidence evidence = {};        // empty in the files of releases before 0.4
   static constexpr std::string_view kName = "so_far";
   /// The counts that every format has.
   SNOWFLK_FIELDS(ShardTotals, ran, passed, failed, twice, events, wall_ns);

@@ -131,6 +131,7 @@ void add_to(ShardTotals& totals, const ShardTotals& more) {
       [&](const auto&... field) { ((totals.*field.member += more.*field.member), ...); });
   totals.excused += more.excused;
   totals.undecided += more.undecided;
+  totals.evidence.add(more.evidence);
   add_row(totals.ledger, more.ledger);
 }
 

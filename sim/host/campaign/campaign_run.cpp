@@ -16,6 +16,7 @@ void add_run(ShardTotals& totals, const Finished& run, const ShardIdentity& iden
   (exit_of(run) == Exit::pass ? totals.passed : totals.failed) += 1;
   totals.twice += run.twice ? 1 : 0;
   totals.events += run.result.events;
+  totals.evidence.add(run.result.evidence);
   totals.digests.add(run.result.digest.high);
   totals.digests.add(run.result.digest.low);
   totals.excused += is_excused(run) ? 1U : 0U;
@@ -28,6 +29,7 @@ void add_run(ShardTotals& totals, const Finished& run, const ShardIdentity& iden
 CampaignFailure report_failure(const Loaded& loaded, Finished& run, ShardTotals totals,
                                SearchDriver& driver) {
   driver.save_trace(loaded, run);
+  log_if_failed(loaded, run);
   CampaignFailure failure{.seed = run.result.seed,
                           .signature = signature_of(run),
                           .verdict = std::string{verdict_of(run)},
@@ -61,7 +63,8 @@ Exit finish_shard(const ShardIdentity& identity, const ShardResults& results,
   line.json().member("not_run", not_run);
   if (identity.ledger > 0) line.add("ways", identity.ledger).add("never", never);
   if (not_run > 0) line.text("not_run", not_run);
-  return driver.finish(line.add("results", results.path()), not_run == 0);
+  line.json().member("results", results.path());
+  return driver.finish(line, not_run == 0, " results=" + results.path());
 }
 
 }  // namespace
@@ -99,7 +102,10 @@ Exit run_shard(const Loaded& loaded, const ShardIdentity& identity, const std::s
                     "found; a new --name runs them again",
                     totals.ran));
   }
-  driver.resume({.passed = totals.passed, .failed = totals.failed, .traces = results.traces()});
+  driver.resume({.passed = totals.passed,
+                 .failed = totals.failed,
+                 .evidence = totals.evidence,
+                 .traces = results.traces()});
   const auto take = [&, earlier_ns = totals.wall_ns](Finished& run) {
     add_run(totals, run, identity);
     totals.wall_ns = earlier_ns + static_cast<u64>(driver.elapsed().count());

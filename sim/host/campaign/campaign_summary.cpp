@@ -4,6 +4,7 @@
 #include <set>
 
 #include <fmt/format.h>
+#include "sim/host/base/command_log.hpp"
 
 namespace snowflk::host {
 namespace {
@@ -14,6 +15,8 @@ std::string failures_of(const Merged& merged) {
   std::string lines;
   for (const auto& [kind, kept] : merged.kept()) {
     const KindCount count = merged.count(kind);
+    const CampaignFailure& first = kept.front().failure;
+    log_failure({kind.signature, first.property, first.sentence + '\n' + first.repro});
     lines += fmt::format("failures={} first={} last={} kind={} build={} scenario={}: {}\n",
                          count.count, count.first, count.last, kind.signature, kind.build,
                          kind.scenario, kept.front().failure.repro);
@@ -123,16 +126,30 @@ std::string summary_of(const Merged& merged) {
     if (sums.size() > 1 || sum.not_run > 0) text += campaign_of(merged, sum);
     text += notes_of(sum);
   }
-  return text + warnings_of(sums) +
-         fmt::format("shards={} done={} seeds={} passed={} failed={} kinds={} not_run={}{}\n",
-                     all.shards, all.shards_done, all.totals.ran, all.totals.passed,
-                     all.totals.failed, merged.kept().size(), all.not_run, weak_of(all.totals));
+  Summary line;
+  line.words(fmt::format(" shards={} done={} seeds={} passed={} failed={} kinds={} not_run={}{}",
+                         all.shards, all.shards_done, all.totals.ran, all.totals.passed,
+                         all.totals.failed, merged.kept().size(), all.not_run,
+                         weak_of(all.totals)));
+  add_evidence(all.totals.evidence, line);
+  log_summary(line.line(false));
+  return text + warnings_of(sums) + line.line(false) + '\n';
 }
 
 Exit exit_of(const Merged& merged) {
-  const CampaignSum all = total_of(merged.campaigns());
-  if (all.totals.failed > 0) return Exit::found;
-  return all.not_run == 0 ? Exit::pass : Exit::unfinished;
+  const Sums sums = merged.campaigns();
+  const auto fails = [](const CampaignSum& sum) {
+    return sum.totals.failed > 0 || !assess(sum.totals.evidence).inconclusive.empty();
+  };
+  if (std::ranges::any_of(sums, fails)) return Exit::found;
+  return total_of(sums).not_run == 0 ? Exit::pass : Exit::unfinished;
+}
+
+Exit print_summary(const Merged& merged) {
+  for (const CampaignSum& sum : merged.campaigns()) {
+    if (sum.totals.failed == 0) report_assessment(assess(sum.totals.evidence));
+  }
+  return print_result(summary_of(merged), exit_of(merged));
 }
 
 }  // namespace snowflk::host

@@ -10,7 +10,9 @@
 namespace snowflk::host {
 
 std::string summary_of(const Merged& merged);
-/// 42 if a seed failed, else 8 if seeds were not run, else 0.
+/// 42 if a seed failed or a campaign tested nothing, else 8 if seeds were not run, else 0.
 Exit exit_of(const Merged& merged);
+/// Prints the warnings and the summary, and returns the exit code.
+Exit print_summary(const Merged& merged);
 
 }  // namespace snowflk::host

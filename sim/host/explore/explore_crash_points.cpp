@@ -82,6 +82,7 @@ class ByCrashPoints final : public Strategy {
         scenario, sim::scenario::run_options(scenario, explored.seed), points, limits_, notify);
     ItemResult result{.found = trial.finding ? write(trial.finding->point) : ""};
     for (const auto& [name, value] : kCrashCounts) result.counts.push_back(trial.counts.*value);
+    if (item == 0) result.evidence = sim::scenario::run(scenario, explored.seed, nullptr).evidence;
     return result;
   }
 

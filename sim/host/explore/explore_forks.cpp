@@ -56,7 +56,8 @@ class ByForks final : public Strategy {
                                        limits_, notify);
     return {.found = family.finding ? write(family.finding->forks) : "",
             .counts = {family.states, family.forks, family.events},
-            .features = family.seen};
+            .features = family.seen,
+            .evidence = sim::scenario::run(scenario, seed, nullptr).evidence};
   }
 
   void count(const ItemResult& result) override {

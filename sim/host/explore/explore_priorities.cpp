@@ -45,7 +45,8 @@ class ByPriorities final : public Strategy {
     const auto options = sim::scenario::run_options(scenario, seed);
     const auto result = sim::scenario::run_in(scenario, options, nullptr);
     return {.found = result.violation ? sim::scenario::write(options_of(seed)) : "",
-            .counts = {result.events, options.nodes}};
+            .counts = {result.events, options.nodes},
+            .evidence = result.evidence};
   }
 
   void count(const ItemResult& result) override {

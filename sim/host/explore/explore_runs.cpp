@@ -9,12 +9,14 @@
 
 #include "core/base/assert.hpp"
 #include "sim/base/workers.hpp"
+#include "sim/host/base/command_log.hpp"
 #include "sim/host/base/files.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/host/run/failure_file.hpp"
 #include "sim/host/run/run_report.hpp"
 #include "sim/host/run/scope.hpp"
 #include "sim/host/search/driver.hpp"
+#include "sim/host/search/time_scale.hpp"
 #include "sim/journal/pack.hpp"
 #include "sim/scenario/syntax/plain_json.hpp"
 #include "sim/search/trial.hpp"
@@ -37,9 +39,12 @@ constexpr u64 kItemsMax = INT64_MAX;
 constexpr u64 kSaveEveryNs = 1'000'000'000;
 
 OrExit<Loaded> load_explored(const Target& target, const std::string& scenario) {
-  if (scenario.empty()) return load_text(target, "short", std::string{kShortWorlds});
-  if (scenario == "swarm") return swarm_scenario(target, sim::Mode::swarm, sim::kGeneratorVersion);
-  return load_scenario(target, scenario);
+  if (!scenario.empty() && scenario != "swarm") return load_scenario(target, scenario);
+  const sim::Scope scope = with_time_scale(target, {}, {});
+  if (scenario.empty() && !scope.is_scaled()) {
+    return load_text(target, "short", std::string{kShortWorlds});
+  }
+  return with_scope(swarm_scenario(target, sim::Mode::swarm, sim::kGeneratorVersion), scope);
 }
 
 // ---- What was found -------------------------------------------------------------------------
@@ -61,6 +66,7 @@ std::optional<FoundRun> write_found(const Loaded& loaded, u64 seed, const std::s
   SNOWFLK_ASSERT(more.is_object());
   file.erase("$schema");
   file["seed"] = seed;
+  if (loaded.scenario.swarm) file["generator"] = loaded.scenario.generator;
   file.update(more);
   const std::string text = file.dump(2) + "\n";
   const std::string name = fmt::format("{}.{}.json", file_name_of(loaded, seed), found_as);
@@ -141,6 +147,8 @@ class Exploration {
                           driver_);
       if (!found) return Exit::nondeterminism;
       driver_.record(exit_of(found->failure));
+      log_failure(
+          {found->how, found->failure.property, found->failure.sentence + '\n' + found->file});
     }
     return report(found);
   }
@@ -243,6 +251,7 @@ class Exploration {
     if (result.status == sim::RunStatus::finished) {
       const auto item = unpack<ItemResult>(result.text);
       strategy_->count(item);
+      driver_.record(item.evidence);
       members_of_found_ = item.found;
     } else {
       members_of_found_ = members_of_last_run(result.seed);

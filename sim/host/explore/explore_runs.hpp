@@ -14,6 +14,7 @@
 #include "sim/host/base/summary.hpp"
 #include "sim/host/explore/explore_search.hpp"
 #include "sim/host/run/load_scenario.hpp"
+#include "sim/host/run/verdict.hpp"
 #include "sim/search/trial.hpp"
 
 namespace snowflk::host {
@@ -51,7 +52,8 @@ struct ItemResult {
   std::vector<u64> counts{};  // The strategy defines their meaning.
   std::map<u64, u64> features{};
 
-  SNOWFLK_STATE(found, counts, features);
+  Evidence evidence{};  // of the run that the forks or crashes branch from
+  SNOWFLK_STATE(found, counts, features, evidence);
 };
 
 /// Receives the members of a scenario file (such as "\"forks\": [...]") that describe the run which

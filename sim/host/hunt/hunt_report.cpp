@@ -4,6 +4,7 @@
 
 #include "core/trace/json.hpp"
 #include "sim/base/user/node_failure.hpp"
+#include "sim/host/base/command_log.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/host/run/run_report.hpp"
 #include "sim/host/run/scope.hpp"
@@ -111,6 +112,9 @@ Exit report_hunt(const Target& target, const sim::hunt::Subject& subject, Search
   const u64 failed = driver.summary().failed;
   for (const FailureGroup& group : tally.failures) {
     const FailureFiles files = save_failure_group(target, subject, group, shrinks, driver);
+    log_failure(
+        {print(group.first), group.violation.property,
+         fmt::format("{}\n{}\n{}", group.violation.sentence, files.scenario, files.shrunk)});
     json.begin_object()
         .member("property", group.violation.property)
         .member("sentence", group.violation.sentence)

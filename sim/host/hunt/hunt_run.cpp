@@ -32,6 +32,7 @@ sim::hunt::Executor executor_of(SearchDriver& driver, const sim::hunt::Subject& 
     const auto emit = [&](const sim::SeedResult& result) {
       sim::hunt::Report report = report_of(result);
       driver.record(report.violation ? exit_of_violation(*report.violation) : Exit::pass);
+      driver.record(report.evidence);
       return take(result.seed, report);
     };
     return recipes.empty() || driver.run_batch({0, recipes.size() - 1}, work, emit, status);

@@ -94,4 +94,13 @@ const Json& list_in(const Json& value, std::string_view name) {
   return value;
 }
 
+bool truth_in(const Json& value, std::string_view name) {
+  if (!value.is_boolean()) refuse_value(value, name, "true or false");
+  return value.get<bool>();
+}
+
+std::chrono::nanoseconds span_in(const Json& value, std::string_view name) {
+  return std::chrono::microseconds{1} * static_cast<i64>(number_in(value, name));
+}
+
 }  // namespace snowflk::host::program

@@ -8,6 +8,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include <chrono>
 #include "core/base/types.hpp"
 
 namespace snowflk::host::program {
@@ -30,6 +31,9 @@ void allow_keys(const Json& object, std::initializer_list<std::string_view> keys
 const Json& member_of(const Json& object, std::string_view key);
 u64 number_in(const Json& value, std::string_view name, u64 most = (u64{1} << 53) - 1);
 u32 node_in(const Json& value, std::string_view name);
+bool truth_in(const Json& value, std::string_view name);
+/// Reads a number of microseconds.
+std::chrono::nanoseconds span_in(const Json& value, std::string_view name);
 /// Whether `call`, which must be [NAME, ...], has this name. If so, it must have as many arguments
 /// as the comma-separated list `arguments` names.
 bool is_call(const Json& call, std::string_view name, std::string_view arguments);

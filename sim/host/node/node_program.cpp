@@ -6,6 +6,7 @@
 #include "sim/base/text/printable.hpp"
 #include "sim/base/user/node_failure.hpp"
 #include "sim/host/node/store_program.hpp"
+#include "sim/host/node/survives.hpp"
 #include "sim/host/run/run_report.hpp"
 
 namespace snowflk::host::program {
@@ -32,7 +33,7 @@ std::optional<NodeProgram>& the_program() {
 }
 
 std::shared_ptr<NodeProcess> NodeProgram::process() {
-  if (shared_ && shared_->lines.is_usable()) return shared_;
+  if (!options_.process_per_start && shared_ && shared_->lines.is_usable()) return shared_;
   const std::string move =
       options_.directory.empty() ? "" : "cd " + shell_word(options_.directory) + " && ";
   auto started = std::make_shared<NodeProcess>(move + options_.command);
@@ -53,7 +54,10 @@ void NodeProgram::take_greeting(const Json& greeting) {
   if (const Json kind = greeting.value("kind", Json("raft")); kind == "store") {
     store_ = store_in(greeting);
   } else if (kind == "raft") {
-    allow_keys(greeting, {"protocol", "kind", "messages"});
+    allow_keys(greeting, {"protocol", "kind", "messages", "survives"});
+    const Json fault_model = greeting.value("survives", Json{});
+    if (!fault_model.is_null() && fault_model != Json::object())
+      survives_ = survives_in(fault_model);
   } else {
     refuse_value(kind, "\"kind\"", R"("raft" or "store")");
   }

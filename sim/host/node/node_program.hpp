@@ -29,12 +29,17 @@ class NodeProgram {
   std::shared_ptr<NodeProcess> process();
   /// Nodes that start from now on get a new process.
   void renew() { shared_.reset(); }
+  void use_process_per_start(bool enabled) { options_.process_per_start = enabled; }
   /// Sends the input of `process`, and gives the answer to `take`, which may throw WrongLine.
   void exchange(LineProcess& process, const std::function<void(const Json&)>& take) const;
   /// The names in the greeting. REQUIRES: process() has returned.
   [[nodiscard]] const std::vector<std::string>& messages() const { return messages_; }
   /// Likewise. Null: its nodes are those of a Raft.
   [[nodiscard]] const AnyStore* store() const { return store_ ? &*store_ : nullptr; }
+  /// The fault model of a Raft; null if it declares none.
+  [[nodiscard]] const stores::Survives* survives() const {
+    return survives_ ? &*survives_ : nullptr;
+  }
 
  private:
   void take_greeting(const Json& greeting);
@@ -43,6 +48,7 @@ class NodeProgram {
   std::string greeting_;  // of the first process, in canonical form
   std::vector<std::string> messages_;
   std::optional<AnyStore> store_;
+  std::optional<stores::Survives> survives_;
   std::shared_ptr<NodeProcess> shared_;
 };
 

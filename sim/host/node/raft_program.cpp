@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include <map>
 #include "core/kv/command.hpp"
 #include "sim/base/text/exact_json.hpp"
 #include "sim/host/node/node_program.hpp"
@@ -138,6 +139,10 @@ class ProgramServer final : public AnyServer {
   [[nodiscard]] std::unique_ptr<AnyServer> copy() const override { return nullptr; }
   [[nodiscard]] std::string_view printed() const override { return node_.printed(); }
   [[nodiscard]] bool is_lost() const override { return node_.is_lost(); }
+  [[nodiscard]] std::optional<protocol::Progress> progress(u32 follower) const override {
+    const auto found = progress_.find(follower);
+    return found == progress_.end() ? std::nullopt : std::optional{found->second};
+  }
 
  private:
   void ask(Host& host, std::string_view type, std::string_view members) {
@@ -147,7 +152,9 @@ class ProgramServer final : public AnyServer {
   }
 
   void take(const Json& answer, Host& host) {
-    allow_keys(answer, {"step", "do", "role", "term", "vote", "commit", "leader", "log"});
+    allow_keys(answer,
+               {"step", "do", "role", "term", "vote", "commit", "leader", "log", "progress"});
+    read_progress(answer.value("progress", Json{}), host.settings().nodes);
     if (const auto change = answer.find("log"); change != answer.end()) change_log(*change);
     status_ = {.role = role_in(member_of(answer, "role")),
                .term = number_in(member_of(answer, "term"), "\"term\""),
@@ -156,6 +163,21 @@ class ProgramServer final : public AnyServer {
                .commit_index = number_in(member_of(answer, "commit"), "\"commit\""),
                .leader = answer.contains("leader") ? node_in(answer["leader"], "\"leader\"") : 0};
     for (const Json& call : list_in(member_of(answer, "do"), "\"do\"")) perform(call, host);
+  }
+
+  void read_progress(const Json& rows, u32 nodes) {
+    progress_.clear();
+    for (const Json& row : list_in(rows, "\"progress\"")) {
+      if (!row.is_array() || row.size() != 3 || row[0] == 0) {
+        refuse_value(row, "an item of \"progress\"", "[FOLLOWER, NEXT, MATCH], with ids from 1");
+      }
+      const u64 follower = number_in(row[0], "a follower", nodes);
+      const protocol::Progress indexes{number_in(row[1], "a next index"),
+                                       number_in(row[2], "a match index")};
+      if (!progress_.emplace(follower, indexes).second) {
+        refuse_value(rows, "\"progress\"", "a list with one item for each follower");
+      }
+    }
   }
 
   void change_log(const Json& change) {
@@ -170,6 +192,7 @@ class ProgramServer final : public AnyServer {
   ProgramNode node_;
   std::vector<Entry> log_;
   protocol::Status status_;
+  std::map<u64, protocol::Progress> progress_;
 };
 
 }  // namespace

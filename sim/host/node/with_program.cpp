@@ -34,6 +34,7 @@ std::string fields_of(std::string_view /*name*/, std::string_view bytes) {
 }
 
 void renew_process() { the_program()->renew(); }
+void isolate_nodes(bool enabled) { the_program()->use_process_per_start(enabled); }
 
 OrExit<AnyProtocol> open_program(const ProgramOptions& options) {
   NodeProgram& program = the_program().emplace(options);
@@ -52,7 +53,9 @@ OrExit<AnyProtocol> open_program(const ProgramOptions& options) {
                      .describe = fields_of,
                      .command = options.command,
                      .renew = renew_process,
-                     .store = program.store()};
+                     .store = program.store(),
+                     .survives = program.survives(),
+                     .isolate = options.process_per_start ? nullptr : isolate_nodes};
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include "sim/host/run/bundled_scenarios.hpp"
 #include "sim/host/run/run_report.hpp"
 #include "sim/journal/journal.hpp"
+#include "sim/scenario/file/defaults.hpp"
 #include "sim/trace_file/trace_file.hpp"
 
 namespace snowflk::host {
@@ -51,6 +52,9 @@ OrExit<u64> seed_option(const std::string& text, u64 fallback) {
 OrExit<Loaded> load_text(const Target& target, const std::string& name, std::string text) {
   auto scenario = sim::scenario::parse(text, *target.service, target.user_code);
   if (!scenario) return std::unexpected(refuse(sim::scenario::describe(name, scenario.error())));
+  if (std::string pinned = with_pinned_release(text, *scenario); pinned != text) {
+    return load_text(target, name, std::move(pinned));
+  }
   return Loaded{
       .name = name, .text = std::move(text), .scenario = *std::move(scenario), .target = target};
 }

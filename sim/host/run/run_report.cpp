@@ -9,9 +9,11 @@
 #include "sim/base/text/printable.hpp"
 #include "sim/base/user/node_failure.hpp"
 #include "sim/host/base/build_id.hpp"
+#include "sim/host/base/command_log.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/host/base/target.hpp"
 #include "sim/host/run/scope.hpp"
+#include "sim/host/run/verdict.hpp"
 #include "sim/scenario/run/twice.hpp"
 
 namespace snowflk::host {
@@ -44,6 +46,13 @@ void write_faults(const Loaded& loaded, const Finished& run, trace::JsonWriter& 
 std::string notes_of(const Loaded& loaded, const Finished& run) {
   const auto& violation = run.difference ? run.difference : run.result.violation;
   return violation ? loaded.target.system().notes_on(*violation) : "";
+}
+
+/// The options with which a later build draws the same world from a seed.
+std::string pinning_options(const sim::scenario::Scenario& scenario) {
+  const std::string generator =
+      scenario.swarm ? fmt::format(" --generator {}", scenario.generator) : "";
+  return generator + scope_words(scenario.scope);
 }
 
 /// Adds a 0 for each declared state that was never reached.
@@ -147,13 +156,10 @@ std::string repeat_command(const Loaded& loaded, u64 seed) {
     if (scenario.mode != loaded.target.swarm_mode(sim::Mode::swarm)) {
       command += fmt::format(" --mode {}", name_of(scenario.mode));
     }
-    if (scenario.generator != sim::kGeneratorVersion) {
-      command += fmt::format(" --generator {}", scenario.generator);
-    }
-    return sim_command_line(loaded.target, command + scope_words(scenario.scope));
+    return sim_command_line(loaded.target, command + pinning_options(scenario));
   }
   return sim_command_line(loaded.target, fmt::format("run {} --seed {}{}", shell_word(loaded.name),
-                                                     seed, scope_words(loaded.scenario.scope)));
+                                                     seed, pinning_options(loaded.scenario)));
 }
 
 std::string repeat_command(const Loaded& loaded, const Finished& run) {
@@ -164,7 +170,7 @@ std::string repeat_command(const Loaded& loaded, const Finished& run) {
   if (loaded.name != "swarm") {
     command = sim_command_line(
         loaded.target, fmt::format("run {0} --seeds {1}..{1}{2}", shell_word(loaded.name), seed,
-                                   scope_words(loaded.scenario.scope)));
+                                   pinning_options(loaded.scenario)));
   }
   return command + " --twice 100%";
 }
@@ -266,6 +272,7 @@ std::string json_object(const Loaded& loaded, const Finished& run) {
   }
   write_reached(loaded.target, run.result.reached, json);
   write_faults(loaded, run, json);
+  write_evidence(run.result.evidence, json);
   json.key("properties").begin_object();
   const sim::Outcomes outcomes = outcomes_of(loaded, run);
   for (std::size_t at = 0; at < outcomes.size(); ++at) {
@@ -291,6 +298,28 @@ sim::trace_file::Ending ending_of(const Finished& run) {
                                  .sentence = sentence_of(run),
                                  .events = run.result.events,
                                  .digest = sim::trace_file::print(run.result.digest)};
+}
+
+void log_if_failed(const Loaded& loaded, const Finished& run) {
+  if (exit_of(run) == Exit::pass) return;
+  log_failure(
+      {fmt::format("seed {}", run.result.seed), property_of(run), failure_lines(loaded, run)});
+}
+
+Exit conclude(const Loaded& loaded, const Finished& run, bool json, Output& out) {
+  out.flush();
+  log_if_failed(loaded, run);
+  const Exit exit =
+      exit_of(run) == Exit::pass ? report_assessment(assess(run.result.evidence)) : exit_of(run);
+  Summary tested;
+  add_evidence(run.result.evidence, tested.words(" tested:"));
+  log_summary(tested.line(false) + '\n' + verdict_line(run));
+  if (!json && run.crash.empty()) out.line(tested.line(false));
+  if (!json && !run.result.missed.empty()) {
+    out.line("the run has missed what it should test: " + run.result.missed);
+  }
+  out.write(result_lines(loaded, run, json));
+  return out.finish(exit);
 }
 
 }  // namespace snowflk::host

@@ -71,4 +71,10 @@ sim::trace_file::Ending ending_of(const Finished& run);
 void write_reached(const Target& target, const sim::StateCounts& reached, trace::JsonWriter& json);
 std::string reached_lines(const Target& target, const sim::StateCounts& reached);
 
+/// Adds the run to the command's log if it has failed.
+void log_if_failed(const Loaded& loaded, const Finished& run);
+/// Ends a command that has only this run: prints its evidence and its result, and returns the exit
+/// code.
+Exit conclude(const Loaded& loaded, const Finished& run, bool json, Output& out);
+
 }  // namespace snowflk::host

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "core/base/quantity.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/scenario/file/scope_keys.hpp"
 #include "sim/scenario/file/write.hpp"
@@ -12,14 +13,21 @@ namespace snowflk::host {
 namespace {
 
 std::string scope_text(const sim::Scope& scope, const char* nodes, const char* stage,
-                       const char* waived) {
+                       const char* waived, const char* time_scale) {
   std::string text;
   if (scope.limits_size()) text += fmt::format("{}{}..{}", nodes, scope.nodes_min, scope.nodes_max);
   if (scope.stage != sim::Stage::everything) {
     text.append(stage) += sim::kStageWords[static_cast<std::size_t>(scope.stage)];
   }
   if (!scope.waived.empty()) text += fmt::format("{}{}", waived, fmt::join(scope.waived, ","));
+  if (scope.time_scale != Duration{0}) text.append(time_scale) += snowflk::print(scope.time_scale);
   return text;
+}
+
+/// Each of the JSON `members` follows a comma.
+OrExit<Loaded> with_members(const Loaded& loaded, const std::string& members) {
+  std::string text = sim::scenario::plain_json(loaded.text).value();  // It keeps all lines.
+  return load_text(loaded.target, loaded.name, text.insert(text.rfind('}'), members));
 }
 
 }  // namespace
@@ -43,17 +51,24 @@ OrExit<Loaded> with_scope(OrExit<Loaded> loaded, const sim::Scope& scope) {
     }
     added += fmt::format(R"(, "{}": {})", key, value);
   }
-  if (added.empty()) return loaded;
-  std::string text = sim::scenario::plain_json(loaded->text).value();  // It keeps all lines.
-  return load_text(loaded->target, loaded->name, text.insert(text.rfind('}'), added));
+  return added.empty() ? loaded : with_members(*loaded, added);
+}
+
+OrExit<Loaded> with_generator(OrExit<Loaded> loaded, u32 generator) {
+  if (!loaded || generator == 0 || generator == loaded->scenario.generator) return loaded;
+  if (loaded->scenario.file.find("generator") != nullptr) {
+    return usage_error(R"({} has "generator": {}, so change it there)", loaded->name,
+                       loaded->scenario.generator);
+  }
+  return with_members(*loaded, fmt::format(R"(, "generator": {})", generator));
 }
 
 std::string scope_words(const sim::Scope& scope) {
-  return scope_text(scope, " --nodes ", " --stage ", " --waive ");
+  return scope_text(scope, " --nodes ", " --stage ", " --waive ", " --time-scale ");
 }
 
 std::string scope_summary(const sim::Scope& scope) {
-  return scope_text(scope, " nodes=", " stage=", " waived=");
+  return scope_text(scope, " nodes=", " stage=", " waived=", " time_scale=");
 }
 
 }  // namespace snowflk::host

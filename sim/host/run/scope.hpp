@@ -14,4 +14,7 @@ std::string scope_words(const sim::Scope& scope);
 /// The same for a summary: " stage=crashes waived=vote_once".
 std::string scope_summary(const sim::Scope& scope);
 
+/// The scenario with this generator version; unchanged for 0. Prints what is wrong.
+OrExit<Loaded> with_generator(OrExit<Loaded> loaded, u32 generator);
+
 }  // namespace snowflk::host

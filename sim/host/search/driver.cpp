@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "sim/base/user/node_failure.hpp"
+#include "sim/host/base/command_log.hpp"
 #include "sim/host/base/user_code.hpp"
 #include "sim/host/run/failure_file.hpp"
 #include "sim/host/search/progress.hpp"
@@ -100,6 +101,10 @@ void SearchDriver::run_seeds(sim::SeedRange seeds, u32 twice_ppm, const RunSeed&
     Finished run = run_seed(seed, sim::scenario::kFirstOfTwo);
     const Finished again = run_seed(seed, sim::scenario::kSecondOfTwo);
     run.difference = sim::scenario::difference_of(run.result, again.result);
+    if (exit_of(run) == Exit::pass && run.result.isolation != sim::Isolation::none) {
+      run.difference =
+          check_global_state(run.result, run_seed(seed, sim::scenario::kIsolated).result);
+    }
     return pack(run);
   };
   const auto emit = [&](const sim::SeedResult& result) {
@@ -111,7 +116,8 @@ void SearchDriver::run_seeds(sim::SeedRange seeds, u32 twice_ppm, const RunSeed&
     return more && !has_enough_failures() && !hangs(run);
   };
   const auto status = [&, resumed = summary_.runs()] {
-    return progress_text({.seeds = resumed + size_of(seeds),
+    return progress_bar(summary_.runs(), resumed + size_of(seeds)) +
+           progress_text({.seeds = resumed + size_of(seeds),
                           .done = summary_.runs(),
                           .done_here = summary_.runs() - resumed,
                           .failed = summary_.failed,
@@ -131,9 +137,7 @@ void SearchDriver::record(const Finished& run) {
   summary_.not_run -= 1;
   summary_.events += run.result.events;
   if (exit_of(run) == Exit::pass) sim::add_answers(run.result.answers, summary_.answers);
-  if (is_excused(run)) summary_.excused += 1;
-  if (is_undecided(run)) summary_.undecided += 1;
-  if (!run.result.waived.empty()) summary_.waived += 1;
+  record(run.result.evidence);
   if (run.twice) summary_.twice += 1;
 }
 
@@ -166,14 +170,20 @@ void SearchDriver::print_text(std::string_view text) {
   out_.flush();
 }
 
-Exit SearchDriver::finish(const Summary& line, bool complete) {
-  if (is_inconclusive()) {
-    complain(
-        fmt::format("inconclusive: no run was completed, so nothing was tested{}",
-                    is_budget_spent() ? "; raise --budget, or check whether a node hangs" : ""));
+Exit SearchDriver::finish(Summary& line, bool complete, std::string_view suffix) {
+  Assessment assessment;
+  if (summary_.failed == 0) assessment = assess(summary_.evidence);
+  if (summary_.runs() == 0 && !interrupted()) {
+    assessment.inconclusive =
+        fmt::format("no run was completed, so nothing was tested{}",
+                    is_budget_spent() ? "; raise --budget, or check whether a node hangs" : "");
   }
+  out_.flush();
+  const bool inconclusive = report_assessment(assessment) != Exit::pass;
+  add_evidence(summary_.evidence, line);
+  log_summary(line.words(suffix).line(false));
   if (!options_.json || policy_.json_summary) out_.line(line.line(options_.json));
-  return out_.finish(exit_code(complete));
+  return out_.finish(exit_code(complete, inconclusive));
 }
 
 std::chrono::nanoseconds SearchDriver::elapsed() const {
@@ -186,9 +196,9 @@ bool SearchDriver::is_budget_spent() const {
   return options_.budget && spent >= *options_.budget;
 }
 
-Exit SearchDriver::exit_code(bool complete) const {
+Exit SearchDriver::exit_code(bool complete, bool inconclusive) const {
   if (policy_.scheduler_exit_codes && !complete && interrupted()) return Exit::unfinished;
-  if (is_inconclusive()) return policy_.scheduler_exit_codes ? Exit::found : Exit::unfinished;
+  if (inconclusive) return policy_.scheduler_exit_codes ? Exit::found : Exit::unfinished;
   if (summary_.failed > 0) {
     return policy_.scheduler_exit_codes ? Exit::found : summary_.first_failure;
   }

@@ -14,6 +14,7 @@
 #include "sim/host/base/stop_signals.hpp"
 #include "sim/host/base/summary.hpp"
 #include "sim/host/run/run_seed.hpp"
+#include "sim/host/run/verdict.hpp"
 #include "sim/host/search/policy.hpp"
 #include "sim/host/search/shard.hpp"
 
@@ -42,11 +43,9 @@ struct SearchSummary {
   Exit first_failure = Exit::pass;
   u64 cpu_ns = 0;  // only with SearchPolicy::cpu_budget
 
+  Evidence evidence{};
   // Only run_seeds() counts the rest.
-  u64 excused = 0;    // among those that passed
-  u64 undecided = 0;  // among those that passed
-  u64 waived = 0;     // runs that violated a waived property
-  u64 twice = 0;      // runs that were repeated and compared
+  u64 twice = 0;  // runs that were repeated and compared
   u64 events = 0;
   u64 not_run = 0;                          // seeds of this shard
   std::map<std::string, u64> traces{};      // that were written, by signature_of()
@@ -78,6 +77,7 @@ class SearchDriver {
                  const std::function<bool(const sim::SeedResult&)>& take, const Status& status);
   /// Counts the verdict of an item of a batch.
   void record(Exit verdict);
+  void record(const Evidence& evidence) { summary_.evidence.add(evidence); }
 
   /// The seed for this shard of a search that draws its own runs.
   [[nodiscard]] u64 shard_seed(u64 seed) const {
@@ -105,8 +105,10 @@ class SearchDriver {
   /// Prints `text` at once, unless the output is JSON.
   void print_text(std::string_view text);
   /// Prints the summary, and returns the exit code. `complete`: no item is left to run.
-  /// A search that has completed no run is inconclusive, and does not pass.
-  [[nodiscard]] Exit finish(const Summary& line, bool complete);
+  /// A search that has tested nothing is inconclusive, and does not pass. The evidence is appended
+  /// to
+  /// `line`, and then `suffix` to its text.
+  [[nodiscard]] Exit finish(Summary& line, bool complete, std::string_view suffix = {});
   /// Removes the progress line, so that a result can be printed.
   void clear_status() { status_.clear(); }
 
@@ -118,8 +120,7 @@ class SearchDriver {
   [[nodiscard]] bool failed_to_start() const { return failed_to_start_; }
 
  private:
-  [[nodiscard]] Exit exit_code(bool complete) const;
-  [[nodiscard]] bool is_inconclusive() const { return summary_.runs() == 0 && !interrupted(); }
+  [[nodiscard]] Exit exit_code(bool complete, bool inconclusive) const;
   [[nodiscard]] bool is_budget_spent() const;
   void record(const Finished& run);
 

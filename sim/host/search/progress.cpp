@@ -18,4 +18,9 @@ std::string progress_text(const ProgressState& state) {
   return fmt::format("{}, {} left", text, time_text(left));
 }
 
+std::string progress_bar(u64 done, u64 total) {
+  constexpr u64 kWidth = 20;
+  return fmt::format("[{:-<{}}] ", std::string(done * kWidth / total, '#'), kWidth);
+}
+
 }  // namespace snowflk::host

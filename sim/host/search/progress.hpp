@@ -25,4 +25,7 @@ struct ProgressState {
 /// "400 of 1000 seeds, 2 failed, 95/s, 6s left", or "0 of 1 seeds, 0 failed, 12s" before the first.
 std::string progress_text(const ProgressState& state);
 
+/// "[########------------] "
+std::string progress_bar(u64 done, u64 total);
+
 }  // namespace snowflk::host

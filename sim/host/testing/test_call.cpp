@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "core/typed/typed_service.hpp"
+#include "sim/host/base/command_log.hpp"
 #include "sim/host/base/scratch_directory.hpp"
 #include "sim/host/base/user_code.hpp"
 #include "sim/host/run/failure_file.hpp"
@@ -111,6 +112,8 @@ bool is_endless(const SimResult& found) {
 }
 
 SimResult first_failure(const Target& target, const TestCall& call) {
+  CommandLog log;
+  const CurrentLog current{&log};
   const auto run = loaded_for(target, call);
   if (!run) return result_of("mistake", run.error());
   SearchDriver driver{kLibraryPolicy, {.jobs = call.options.jobs}};
@@ -125,6 +128,18 @@ SimResult first_failure(const Target& target, const TestCall& call) {
   for (const auto& [answered, without_error] : driver.summary().answers) {
     const std::string& name = call.type->commands()[result.commands.size()].name;
     result.commands.push_back({.name = name, .answered = answered, .without_error = without_error});
+  }
+  if (!failed && call.property == nullptr) {
+    const Evidence& evidence = driver.summary().evidence;
+    if (report_assessment(assess(evidence)) != Exit::pass ||
+        (call.options.strict && !log.warnings.empty())) {
+      result.verdict = "inconclusive";
+      result.sentence = log.inconclusive.empty() ? log.warnings[0] : log.inconclusive;
+    }
+    Summary line;
+    add_evidence(evidence, line);
+    result.evidence = line.line(false);
+    result.warnings = log.warnings;
   }
   if (!failed) return result;
   take_verdict(*failed, result);

@@ -9,9 +9,13 @@
 
 #include "core/typed/typed_service.hpp"
 #include "real/node/running_nodes.hpp"
+#include "sim/base/releases.hpp"
 #include "sim/base/system.hpp"
+#include "sim/host/base/command_log.hpp"
 #include "sim/host/base/files.hpp"
+#include "sim/host/run/scope.hpp"
 #include "sim/host/search/driver.hpp"
+#include "sim/host/search/time_scale.hpp"
 #include "sim/host/testing/child_call.hpp"
 #include "sim/host/testing/frameworks.hpp"
 #include "sim/host/testing/test_call.hpp"
@@ -30,6 +34,10 @@ std::optional<std::string> mistake_in(const TestCall& call) {
   if (options.jobs < 1 || options.jobs > 1024) return "jobs: expected 1 to 1024";
   const auto ms = options.endless_after.count();
   if (ms < 10 || ms > 10'000) return "endless_after: expected 10 ms to 10 seconds";
+  if (const auto scale = options.time_scale.count();
+      scale != 0 && !sim::is_time_scale(milliseconds(std::clamp<i64>(scale, 0, INT32_MAX)))) {
+    return std::string{"time_scale: "} + sim::kValidTimeScales;
+  }
   if (call.property != nullptr && !*call.property) return "the property is an empty function";
   std::string hidden =
       sim::system_of(call.raft).unsupported_inspection(sim::Inspection::user_property, call.raft);
@@ -75,7 +83,8 @@ void write_failure(const std::string& directory, SimResult& result) {
 }
 
 bool has_verdict(const SimResult& result) {
-  return result.verdict != "mistake" && result.verdict != "environment";
+  return result.verdict != "mistake" && result.verdict != "environment" &&
+         result.verdict != "inconclusive";
 }
 
 /// Shrinks a failure, and writes its files.
@@ -106,6 +115,7 @@ SimResult execute(const TestCall& call) {
   const SimResult found =
       run_in_child(call, [&](const Target& target) { return first_failure(target, call); });
   SimResult result = found || !has_verdict(found) ? found : with_counterexample(call, found);
+  for (const std::string& warning : found.warnings) warn(warning);
   report_assertion(result);
   // This comes last, because it changes what the callbacks have captured.
   if (has_verdict(found) && has_framework_without_adapter() && !repeat_in_caller(call, found) &&
@@ -117,7 +127,15 @@ SimResult execute(const TestCall& call) {
 
 SimResult simulate_seeds(TestCall call) {
   const SimOptions& options = call.options;
-  call.load = [&](const Target& target) { return load_as(target, options.scenario); };
+  call.load = [&](const Target& target) -> OrExit<FailedRun> {
+    auto run = load_as(target, options.scenario);
+    if (!run) return run;
+    const sim::Scope scope{.time_scale = milliseconds(options.time_scale.count())};
+    const auto loaded = options.scenario.empty() ? fitted_swarm(run->loaded, scope, {})
+                                                 : with_scope(run->loaded, scope);
+    if (!loaded) return std::unexpected{loaded.error()};
+    return FailedRun{.loaded = *loaded, .seed = run->seed};
+  };
   call.seeds = {.first = options.seeds.first, .last = options.seeds.last};
   return execute(call);
 }
@@ -166,6 +184,14 @@ SimWorld choose_world(u64 seed, const std::function<u64(u64, u64)>& choose) {
   sim::scenario::Scenario scenario;
   scenario.story = "A world that a property drew.";
   return {.scenario = sim::scenario::write_world(scenario, sim::chosen_world(seed, choose))};
+}
+
+SimWorld choose_current_world(u64 seed, const std::function<u64(u64, u64)>& choose) {
+  const auto scenario =
+      sim::scenario::parse(R"({"release": "current", "story": "A world that a property drew."})");
+  sim::WorldOptions options = sim::chosen_world(seed, choose);
+  use_features_of(sim::kCurrentRelease, options.node);
+  return {.scenario = sim::scenario::write_world(scenario.value(), options)};
 }
 
 std::ostream& operator<<(std::ostream& out, const SimWorld& world) { return out << world.scenario; }

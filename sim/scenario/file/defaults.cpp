@@ -7,6 +7,8 @@
 #include "core/machine/replica.hpp"
 #include "sim/base/pinned_bounds.hpp"
 #include "sim/base/releases.hpp"
+#include "sim/scenario/syntax/plain_json.hpp"
+#include "sim/scenario/syntax/values.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {
@@ -44,16 +46,42 @@ NodeTimes node_defaults(u32 form) {
   // These are the defaults of a server of snowflk 0.2. They stay when the server's change.
   // Segments, batches and the cache stay small: with a server's 64 MiB, no short run would take a
   // snapshot, and a run with crashes would take seven times as long.
-  node.minor = 5;
+  use_features_of("0.2", node);
   node.election_timeout_min = milliseconds(500);
   node.election_timeout_max = seconds(1);
   node.heartbeat_interval = milliseconds(100);
   node.park_timeout = seconds(2);
   node.request_timeout = seconds(5);
-  node.scrub_interval = seconds(3600);
-  node.compacts = node.repairs = node.reserves = node.copies_hints = node.agrees_on_time = true;
   node.lease_drift_ppm = 10'000;
   return node;
+}
+
+std::string_view named_release(const Scenario& scenario) {
+  const Value* release = scenario.file.find("release");
+  if (release == nullptr) return {};
+  return release->text == "current" ? kCurrentRelease : std::string_view{release->text};
+}
+
+NodeTimes node_defaults(const Scenario& scenario) {
+  if (named_release(scenario).empty()) return node_defaults(form_of(scenario));
+  NodeTimes node = node_defaults(kNewestForm);
+  use_features_of(named_release(scenario), node);
+  return node;
+}
+
+std::string with_pinned_release(std::string_view text, const Scenario& scenario) {
+  if (text_member(scenario.file, "release") != "current") return std::string{text};
+  constexpr std::string_view kValue = "\"current\"";
+  const std::string pinned = json_text(kCurrentRelease);
+  // The value is replaced in place, so that error messages keep their line numbers.
+  std::string plain = plain_json(text).value();
+  for (auto at = plain.find(kValue); at != std::string::npos; at = plain.find(kValue, at + 1)) {
+    const std::string_view before{plain.data(), plain.find_last_not_of(": \t\r\n", at - 1) + 1};
+    if (!before.ends_with("\"release\"")) continue;
+    std::string edited = std::string{plain}.replace(at, kValue.size(), pinned);
+    if (text_member(parse_json(edited).value(), "release") != "current") return edited;
+  }
+  return plain;
 }
 
 ClockOptions clock_defaults(u32 form) {
@@ -70,7 +98,7 @@ bool is_old_by_default(const Scenario& scenario) {
 }
 
 std::string advice_on_form() {
-  return "without \"form\": 2, the nodes run " + release_text(kOldestMinor);
+  return R"(without "release": "current", the nodes run )" + release_text(kOldestMinor);
 }
 
 std::optional<ParseError> needs_newer_form(const Scenario& scenario) {

@@ -16,6 +16,14 @@ inline constexpr u32 kNewestForm = 2;
 NodeTimes node_defaults(u32 form);
 ClockOptions clock_defaults(u32 form);
 
+/// The top-level "release", with "current" resolved; empty if the file has none.
+std::string_view named_release(const Scenario& scenario);
+/// The server's defaults in that release, or else those of the file's form.
+NodeTimes node_defaults(const Scenario& scenario);
+/// Replaces the release "current" in the text of `scenario` by its number, so that the files that a
+/// run saves mean the same to later builds.
+std::string with_pinned_release(std::string_view text, const Scenario& scenario);
+
 /// Whether the nodes run an older release only because the file names neither a form nor a release.
 bool is_old_by_default(const Scenario& scenario);
 /// Tells the author of such a file what to write.

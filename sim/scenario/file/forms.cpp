@@ -163,7 +163,15 @@ std::vector<Key> with_scope_keys(std::vector<Key> keys) {
        "How much a user's Raft must be able to do; everything if left out"},
       {"waive", ValueShape{.kind = Kind::list, .element = &kText},
        "These properties fail no run of a user's Raft"},
+      {"time_scale", kDuration,
+       "The longest timeout of a user's nodes. The durations that a swarm draws and the waits of "
+       "liveness checks are scaled to it; durations in this file are not. 200ms if left out"},
   };
+  keys.insert(
+      std::ranges::find(keys, "story", &Key::name),
+      Key{"release", word_shape(kReleaseChoices),
+          "The nodes run this release with its server's defaults, but with small segments and "
+          "caches. Write current for the release of this build. If left out, the form decides"});
   keys.insert(std::ranges::find(keys, "by_hand", &Key::name), scope.begin(), scope.end());
   return keys;
 }

@@ -150,8 +150,8 @@ bool has_chaos(const Value& file) {
 
 WorldOptions quiet_options(const Scenario& scenario) {
   WorldOptions options;
-  options.node = node_defaults(form_of(scenario));
-  options.clock = clock_defaults(form_of(scenario));
+  options.node = node_defaults(scenario);
+  options.clock = clock_defaults(named_release(scenario).empty() ? form_of(scenario) : kNewestForm);
   const bool lasts = scenario.script.empty() && has_chaos(scenario.file);
   options.chaos = lasts ? kChaosDefault : Duration{0};
   if (scenario.file.find("workload") == nullptr) {
@@ -162,7 +162,9 @@ WorldOptions quiet_options(const Scenario& scenario) {
     options.network.delay_min = options.network.delay_mean = Duration{0};
     options.disk.read_mean = options.disk.write_mean = options.disk.sync_mean = Duration{0};
   }
-  if (scenario.type->newest_version() > 1) options.node.minor = wire::TypeVersion::kSince;
+  if (scenario.type->newest_version() > 1) {
+    options.node.minor = std::max<u32>(options.node.minor, wire::TypeVersion::kSince);
+  }
   options.disk.waiting_is_under_way = scenario.under_way;
   return options;
 }
@@ -171,7 +173,12 @@ WorldOptions drawn_options(const Scenario& scenario, u64 seed) {
   WorldOptions options = swarm_options(seed, scenario.generator, scenario.mode, *scenario.type);
   scenario.system().adapt_drawn(options, scenario.user_code);
   swarm::limit_to(scenario.scope, options);
-  if (const u32 form = form_of(scenario); form > 1) {
+  if (!named_release(scenario).empty()) {  // The seed still chooses the features and settings.
+    const NodeTimes released = node_defaults(scenario);
+    options.node.minor = released.minor;
+    options.node.records_log_end = released.records_log_end;
+    options.versions.clear();
+  } else if (const u32 form = form_of(scenario); form > 1) {
     const u32 least = node_defaults(form).minor;
     options.node.minor = std::max(options.node.minor, least);
     if (options.node.minor == least) options.versions.clear();
@@ -183,9 +190,10 @@ WorldOptions options_of(const Scenario& scenario, WorldOptions base) {
   const Value& file = scenario.file;
   if (!scenario.swarm || has_any(file, {"nodes", "start"})) base.nodes = scenario.nodes;
   if (names_nodes(scenario)) base.nodes = std::max(base.nodes, scenario.nodes);
+  base.scope = scenario.scope;
   scenario.system().adopt(base, scenario.user_code);
   base.type = scenario.type;
-  base.scope = scenario.scope;
+
   base.start = scenario.start;
   if (!scenario.start.empty()) {  // Its directories are those of a running cluster of one release.
     base.node.introductions = false;

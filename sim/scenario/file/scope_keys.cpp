@@ -3,8 +3,10 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "core/base/quantity.hpp"
 #include "sim/base/properties.hpp"
 #include "sim/base/text/printable.hpp"
+#include "sim/scenario/syntax/quantity.hpp"
 #include "sim/scenario/syntax/values.hpp"
 #include "snowflk/protocol.hpp"
 
@@ -32,6 +34,13 @@ std::optional<ParseError> add_scope(const Value& file, Scenario& scenario) {
     scope.stage =
         static_cast<Stage>(std::ranges::find(kStageWords, stage->text) - kStageWords.begin());
   }
+  if (const Value* scale = file.find("time_scale")) {
+    scope.time_scale = *parse_duration(scale->text);
+    if (!is_time_scale(scope.time_scale)) return error_at_key(file, "time_scale", kValidTimeScales);
+    if (!scenario.system().program(scenario.user_code)) {
+      return error_at_key(file, "time_scale", "a time scale is for your own Raft or store");
+    }
+  }
   for (const Value* name : items_of(file.find("waive"))) {
     if (!can_be_waived(name->text)) {
       return error_at_key(file, "waive", "expected some of " + waivable_properties());
@@ -50,7 +59,9 @@ std::vector<std::pair<std::string_view, std::string>> scope_members(const Scope&
           {"nodes_min", scope.nodes_min == all.nodes_min ? "" : std::to_string(scope.nodes_min)},
           {"nodes_max", scope.nodes_max == all.nodes_max ? "" : std::to_string(scope.nodes_max)},
           {"stage", scope.stage == all.stage ? "" : json_text(stage)},
-          {"waive", scope.waived.empty() ? "" : json_texts(scope.waived)}};
+          {"waive", scope.waived.empty() ? "" : json_texts(scope.waived)},
+          {"time_scale",
+           scope.time_scale == all.time_scale ? "" : json_text(snowflk::print(scope.time_scale))}};
 }
 
 }  // namespace snowflk::sim::scenario

@@ -1,5 +1,5 @@
-// The keys of a scenario that say what it tests: "program", "nodes_min", "nodes_max", "stage" and
-// "waive".
+// The keys of a scenario that say what it tests: "program", "nodes_min", "nodes_max", "stage",
+// "waive" and "time_scale".
 #pragma once
 
 #include <utility>

@@ -8,6 +8,7 @@
 
 #include "core/base/quantity.hpp"
 #include "sim/base/releases.hpp"
+#include "sim/scenario/file/defaults.hpp"
 #include "sim/scenario/file/forms.hpp"
 #include "sim/scenario/file/scope_keys.hpp"
 #include "sim/scenario/file/step_values.hpp"
@@ -124,6 +125,7 @@ std::string write_world(const Scenario& scenario, const WorldOptions& options) {
     file.add(key, value);
   };
   if (const Value* form = scenario.file.find("form")) add("form", json_of(*form));
+  if (!named_release(scenario).empty()) add("release", json_text(named_release(scenario)));
   add("story", json_text(scenario.story));
   add("swarm", draws ? "true" : "");
   add("generator", draws ? fmt::format("{}", scenario.generator) : "");

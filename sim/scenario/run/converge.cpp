@@ -43,6 +43,7 @@ bool converge(RunState& run) {
   }
   if (!leave_out_drawn(run) || !run.world.system().prepare_healing(run)) return false;
   run.say("faults stop: links are joined, and nodes that are down start");
+  run.history_at_healing = run.world.history().events();
   release_holds(run);
   run.change().heal();
   run.change().limit_operations(kOperationsAfterHealing * run.world.options().workload.clients);

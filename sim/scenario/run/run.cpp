@@ -267,15 +267,24 @@ RunResult run_in(const Scenario& scenario, const WorldOptions& options, Watcher*
   run.manner = manner;
   if (manner.copied_every != 0) options.system->before_second_run(options);
   if (!options.system->copies_cheaply(options)) run.manner.copied_every = 0;
+  const Isolation isolation = options.system->isolation(options);
+  if (isolation == Isolation::processes) {
+    options.system->use_process_per_start(options, manner.isolates_nodes);
+  } else if (manner.isolates_nodes) {
+    run.manner.copied_every = kEventsPerCopy;
+  }
   if (!manner.keeps_digest) run.change().end_digest();
   static_cast<void>(do_script(run));
   finish(run);
   std::optional<Digest> state;
   if (manner.with_state) state = state::digest_of(run.world);
+  Evidence evidence = evidence_of(run);
+  std::string missed = missed_deviation(run);
+  if (!missed.empty()) evidence.warnings["missed"] = "the scenario no longer applies: " + missed;
   return RunResult{.seed = options.seed,
                    .violation = run.violation,
                    .excuse = std::move(run.excuse),
-                   .missed = missed_deviation(run),
+                   .missed = std::move(missed),
                    .search_was_cut = run.checks->search_was_cut(),
                    .judged = run.checks->checked(),
                    .events = run.world.counters().events,
@@ -293,7 +302,9 @@ RunResult run_in(const Scenario& scenario, const WorldOptions& options, Watcher*
                    .picked = std::move(run.picked),
                    .waived = run.checks->waived(),
                    .reached = run.checks->reached(),
-                   .calls = std::move(run.calls)};
+                   .calls = std::move(run.calls),
+                   .evidence = std::move(evidence),
+                   .isolation = isolation};
 }
 
 }  // namespace snowflk::sim::scenario

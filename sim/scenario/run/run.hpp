@@ -10,6 +10,7 @@
 #include "sim/base/violation.hpp"
 #include "sim/check/checks.hpp"
 #include "sim/clients/answer_counts.hpp"
+#include "sim/scenario/run/evidence.hpp"
 #include "sim/scenario/run/fault_report.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/world/world.hpp"
@@ -92,13 +93,18 @@ struct RunResult {
   std::string waived;                          // the first waived property that did not hold
   StateCounts reached;                         // by a user's store
   std::vector<UserCall> calls;                 // of a user's Raft, if the state was asked for
+  Evidence evidence;
+  Isolation isolation = Isolation::none;  // what RunManner::isolates_nodes does to this run
   SNOWFLK_STATE(seed, violation, excuse, missed, search_was_cut, judged, events, end, digest, state,
                 faults, answers, steps_done, exceeds_model, steps_passed_over, steps_began, picked,
-                waived, reached, SNOWFLK_NOT_STATE(calls));
+                waived, reached, SNOWFLK_NOT_STATE(calls), evidence, isolation);
 };
 
 /// The options of a run: those of the file, and for the others defaults or the seed's draw.
 WorldOptions run_options(const Scenario& scenario, u64 seed);
+
+/// A prime, so that nothing periodic hides between two copies of a world.
+inline constexpr u64 kEventsPerCopy = 499;
 
 /// How to run. Nothing that happens in the run may depend on this.
 struct RunManner {
@@ -108,6 +114,7 @@ struct RunManner {
   bool runs_probes = true;       // false: no trial runs on a copy of the cluster
   bool keeps_digest = true;
   bool copies_to_deviate = false;  // It goes on with a copy at each deviation, as a search does.
+  bool isolates_nodes = false;     // to expose a user's global variables; see Isolation
 };
 
 /// `watcher` may be null.

@@ -24,6 +24,8 @@ struct RunParts {
   Cloned<Checks> checks;
   Tally tally;
   FiredFaults fired{};
+  u64 scripted_faults = 0;            // faults of the script that `fired` does not count
+  u64 history_at_healing = kNoEvent;  // History::events() when the faults stopped
   Bindings bindings;
   RunManner manner;
   Term named;  // the latest term whose leader a step has named

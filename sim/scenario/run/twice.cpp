@@ -32,6 +32,26 @@ std::optional<Violation> difference_of(const RunResult& first, const RunResult& 
                                            first.seed)};
 }
 
+std::optional<Violation> check_global_state(RunResult& run, const RunResult& isolated) {
+  if (run.digest == isolated.digest) return std::nullopt;
+  const bool has_processes = run.isolation == Isolation::processes;
+  const std::string message = fmt::format(
+      "seed {} runs differently if {}. The nodes seem to keep state in global variables, which all "
+      "nodes share and which survives simulated crashes; move it into the node{}",
+      run.seed,
+      has_processes ? "each start of a node gets its own process"
+                    : "new objects get the same calls again",
+      has_processes ? ", or use --process-per-start" : "");
+  run.evidence.warnings["global_state"] = message;
+  if (!has_processes || !isolated.violation) return std::nullopt;
+  return Violation{
+      .property = kDigestsDiffer,
+      .kind = ViolationKind::nondeterminism,
+      .sentence = message,
+      .details = fmt::format("with --process-per-start, {} does not hold: {}\n",
+                             isolated.violation->property, isolated.violation->sentence)};
+}
+
 bool needs_two_runs(std::string_view property) {
   return property == kDigestsDiffer || property == kStatesDiffer;
 }

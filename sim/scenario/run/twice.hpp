@@ -9,8 +9,8 @@
 namespace snowflk::sim::scenario {
 
 inline constexpr RunManner kFirstOfTwo{.with_state = true};
-/// The number of events between two copies is a prime, so that nothing periodic hides there.
-inline constexpr RunManner kSecondOfTwo{.copied_every = 499, .with_state = true};
+inline constexpr RunManner kSecondOfTwo{.copied_every = kEventsPerCopy, .with_state = true};
+inline constexpr RunManner kIsolated{.isolates_nodes = true};
 
 inline constexpr const char* kDigestsDiffer = "determinism";
 inline constexpr const char* kStatesDiffer = "world_as_value";
@@ -18,6 +18,10 @@ inline constexpr const char* kStatesDiffer = "world_as_value";
 Violation two_digests(const RunResult& first, const Digest& second);
 /// Nothing if the runs are equal.
 std::optional<Violation> difference_of(const RunResult& first, const RunResult& second);
+/// Compares a passing run with its repetition in the manner kIsolated, and adds a warning if they
+/// differ. Returns a violation if the run has passed only because of state that survives crashes.
+std::optional<Violation> check_global_state(RunResult& run, const RunResult& isolated);
+
 /// Whether only a second run shows that `property` does not hold.
 bool needs_two_runs(std::string_view property);
 

@@ -18,6 +18,14 @@ bool wait_for(RunState& run, const Step& step) {
   return until.value <= 0 || run.run_for(until);
 }
 
+/// Whether the verb injects a fault that count_fault() and add_counters() do not see.
+bool is_uncounted_fault(Verb verb) {
+  using enum Verb;
+  return std::ranges::count(std::array{drop, duplicate, hold, isolate, cut, split, bridge, ring,
+                                       jam, pause, drift, jump, advance, hold_disk, rot, wipe},
+                            verb) != 0;
+}
+
 bool act(RunState& run, const Step& step) {
   if (step.verb == Verb::none) return true;
   if (!step.links.empty() && links_of(run, step).empty()) {
@@ -121,6 +129,7 @@ bool do_step(RunState& run, const Step& step) {
     return false;
   }
   if (run.passed_over) run.steps_passed_over.push_back(run.steps_done - 1);
+  if (!run.passed_over && is_uncounted_fault(step.verb)) run.scripted_faults += 1;
   return !run.scenario->comes_to_rest() || come_to_rest(run);
 }
 

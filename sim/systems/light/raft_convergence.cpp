@@ -17,7 +17,9 @@ bool leader_stays(RunState& run, EventId calm_since) {
   run.checks->checked().note("stable_leader");
   const NodeId leader = world.leader();
   const Term term = world.raft(leader)->term;
-  const VirtualTime end = world.now() + world.options().node.election_timeout_max * kCalmTimeouts;
+  const VirtualTime end =
+      world.now() +
+      world.options().scope.stretched(world.options().node.election_timeout_max) * kCalmTimeouts;
   while (!run.violation && run.advance(end)) run.violation = stable_leader(world, leader, term);
   return !run.violation;
 }
@@ -42,7 +44,8 @@ bool elects_leader(RunState& run, VirtualTime limit) {
     const std::string why = lack_of_leader(world);
     if (world.now() >= limit) return fails_to_converge(run, why.empty() ? "no leader lasts" : why);
     led = why.empty() ? leading_term(world) : Term{};
-    if (!run.run_for(world.options().node.heartbeat_interval * 2)) return false;
+    const WorldOptions& options = world.options();
+    if (!run.run_for(options.scope.stretched(options.node.heartbeat_interval * 2))) return false;
   }
   run.checks->checked().note("convergence");
   run.say("all follow n" + text_of(world.leader()));

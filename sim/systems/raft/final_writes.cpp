@@ -17,8 +17,9 @@ namespace {
 Outcome try_to_write(RunState& run, NodeId node) {
   constexpr Duration kPause = milliseconds(20);
   const std::string value = run.bindings.print(node);
-  const OperationId asked = run.controls().propose(
-      node, std::array<std::string_view, 3>{"SET", "served", value}, kAnswerTimeout);
+  const OperationId asked =
+      run.controls().propose(node, std::array<std::string_view, 3>{"SET", "served", value},
+                             run.world.options().scope.stretched(kAnswerTimeout));
   const auto outcome = [&] { return run.world.history().operation(asked).outcome; };
   while (outcome() == Outcome::pending && run.run_for(kPause)) {
   }

@@ -64,6 +64,11 @@ u64 UserHost::random(u64 bound) {
 void UserHost::wake_at(protocol::Time deadline) {
   const Instant wanted{deadline.count()};
   state_.deadline = wanted > state_.now + kLongestTimer ? kNever : std::max(wanted, state_.now);
+  if (state_.deadline != kNever) note_timer(state_.deadline - state_.now);
+}
+
+void UserHost::note_timer(Duration after) {
+  if (after <= kLongestTimer) longest_timer_ = std::max(longest_timer_, after);
 }
 
 std::optional<u32> UserHost::place_of_message(std::string_view name) {

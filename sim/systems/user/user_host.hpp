@@ -34,6 +34,9 @@ class UserHost final : public protocol::Host {
   /// The first wrong call. Its message follows "node 2".
   [[nodiscard]] const std::optional<Violation>& objection() const { return objection_; }
   [[nodiscard]] const State& state() const { return state_; }
+  /// Records a timer for longest_timer(), unless it is so long that it means "never".
+  void note_timer(Duration after);
+  [[nodiscard]] Duration longest_timer() const { return longest_timer_; }
 
   [[nodiscard]] const protocol::Settings& settings() const override { return settings_; }
   [[nodiscard]] protocol::Time now() const override { return protocol::Time{state_.now.value}; }
@@ -67,6 +70,7 @@ class UserHost final : public protocol::Host {
   const LightStep* step_ = nullptr;
   u64 calls_ = 0;  // in this step
   LogIndex first_written_;
+  Duration longest_timer_;
   std::optional<Violation> objection_;
   std::string answer_;
 };

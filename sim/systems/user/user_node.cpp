@@ -6,6 +6,7 @@
 #include "sim/base/user/step_marks.hpp"
 #include "sim/base/user/user_frame.hpp"
 #include "sim/base/user/user_hook.hpp"
+#include "sim/systems/user/fault_model.hpp"
 #include "sim/world/world.hpp"
 #include "snowflk/replicated.hpp"
 
@@ -23,7 +24,12 @@ void UserNode::crash(const Host& host, Unsynced unsynced, Traps& traps) {
   step_marks() = step_marks() + 1;  // The user's destructor may hang.
   if (instance_) instance_->destroy();
   step_marks() = step_marks() + 1;
+  // A trap that was armed before this crash could take more nodes down than the fault model allows.
+  const auto nodes = static_cast<u32>(options().voters.size());
+  if (down_max(fault_model_of(*code_), nodes) < nodes) traps.disarm_random();
 }
+
+bool UserNode::may_restart() const { return fault_model_of(*code_).restarts; }
 
 void UserNode::step(const node::Now& now, const node::Input& input, node::Effects& effects) {
   calls_.clear();

@@ -11,6 +11,13 @@ class UserNode : public LightNode, protected UserBinding {
   UserNode(const WorldOptions& world, NodeId id) : LightNode(world, id), code_(world.user_code) {}
 
   void crash(const Host& host, Unsynced unsynced, Traps& traps) override;
+  [[nodiscard]] bool may_restart() const override;
+  /// A recovering node counts as down in the fault model.
+  [[nodiscard]] virtual bool is_recovering() const { return false; }
+  /// The longest timer that the node has set since it started.
+  [[nodiscard]] Duration longest_timer() const {
+    return instance_ ? instance_->host().longest_timer() : Duration{0};
+  }
   void step(const node::Now& now, const node::Input& input, node::Effects& effects) override;
   /// Reports a node with which the world cannot continue, even without checkers.
   void after_step(World& world, const node::Effects& effects) override;

@@ -5,6 +5,10 @@
 #include <fmt/format.h>
 
 #include "sim/base/user/user_frame.hpp"
+#include "sim/systems/user/allowed_faults.hpp"
+#include "sim/systems/user/fault_model.hpp"
+#include "sim/systems/user/time_scale.hpp"
+#include "sim/world/world.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -58,12 +62,56 @@ std::optional<std::string> UserSystem::invalid_code(const AnyProtocol& code) con
       return fmt::format("{} has \"{}\" twice", list, name);
     }
   }
-  return std::nullopt;
+  return invalid(fault_model_of(code));
 }
 
 void UserSystem::restrict_options(WorldOptions& options) const {
   LightSystem::restrict_options(options);
   options.network.impossible_ppm = 0;
+  const stores::Survives survives = fault_model_of(options);
+  if (bounds_recovery(survives)) options.converge_within = Duration{survives.served_within.count()};
+}
+
+MeasuredTimeScale UserSystem::measure_time_scale(const AnyProtocol* user_code,
+                                                 const Scope& scope) const {
+  return calibrate(*user_code, scope);
+}
+
+void UserSystem::apply_time_scale(WorldOptions& options) const {
+  if (!options.scope.is_scaled()) return;
+  options.converge_within = options.scope.stretched(default_recovery_time());
+  restrict_options(options);
+  scale_world(std::max<i64>(1, options.converge_within.value / default_recovery_time().value),
+              options);
+}
+
+void UserSystem::limit_to_fault_model(WorldOptions& options) const {
+  if (has_fault_model(*options.user_code)) remove_excluded_faults(fault_model_of(options), options);
+}
+
+bool UserSystem::admit_fault(const World& world, Fault& fault) const {
+  if (!has_fault_model(*world.options().user_code)) return true;
+  const stores::Survives survives = fault_model_of(world.options());
+  fault.ppm = fault.ppm * survives.drift_ppm / kDriftPpmMax;
+  return is_claimed(fault.kind, survives, world.size());
+}
+
+bool UserSystem::may_crash(const World& world, NodeId node) const {
+  return sim::may_crash(world, node);
+}
+
+bool UserSystem::may_lose_messages(const WorldOptions& options) const {
+  return fault_model_of(options).loss;
+}
+
+bool UserSystem::may_hold_messages(const WorldOptions& options) const {
+  return is_claimed(FaultClass::jam, fault_model_of(options), options.nodes);
+}
+
+Isolation UserSystem::isolation(const WorldOptions& options) const {
+  const AnyProtocol& code = *options.user_code;
+  if (code.isolate != nullptr) return Isolation::processes;
+  return code.command.empty() && !code.copyable ? Isolation::repeated_calls : Isolation::none;
 }
 
 // Some languages order a map by a number that each process draws, so a second run gets a new one.

@@ -17,6 +17,20 @@ class UserSystem : public LightSystem {
     return options.user_code->copyable;
   }
   void before_second_run(const WorldOptions& options) const override;
+  [[nodiscard]] Isolation isolation(const WorldOptions& options) const override;
+  void use_process_per_start(const WorldOptions& options, bool enabled) const override {
+    options.user_code->isolate(enabled);
+  }
+  [[nodiscard]] MeasuredTimeScale measure_time_scale(const AnyProtocol* user_code,
+                                                     const Scope& scope) const override;
+  void apply_time_scale(WorldOptions& options) const override;
+
+  void limit_to_fault_model(WorldOptions& options) const override;
+  [[nodiscard]] bool admit_fault(const World& world, Fault& fault) const override;
+  [[nodiscard]] bool may_crash(const World& world, NodeId node) const override;
+  [[nodiscard]] bool may_lose_messages(const WorldOptions& options) const override;
+  [[nodiscard]] bool may_hold_messages(const WorldOptions& options) const override;
+
   [[nodiscard]] std::span<const std::string> own_messages(
       const AnyProtocol* user_code) const override {
     return user_code->messages;
@@ -38,6 +52,10 @@ class UserSystem : public LightSystem {
 
   [[nodiscard]] std::string unsupported_step(const scenario::Step& step,
                                              const AnyProtocol* user_code) const override;
+
+ protected:
+  /// WorldOptions::converge_within of a drawn world at the default time scale.
+  [[nodiscard]] virtual Duration default_recovery_time() const = 0;
 };
 
 }  // namespace snowflk::sim

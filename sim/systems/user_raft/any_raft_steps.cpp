@@ -69,6 +69,9 @@ std::vector<Violation> AnyRaftSteps::observe(const World& world, const StepView&
     log.push_back(view.log->term_at(LogIndex{log.size() + 1}));
   }
   commit_ = std::max(commit_, view.commit);
+  Term& highest = highest_terms_[view.node.value - 1];
+  highest = std::max(highest, view.term);
+  add(check_progress(world, view));
   return found;
 }
 
@@ -168,6 +171,31 @@ Finding AnyRaftSteps::truncated(const World& world, const StepView& view, LogInd
   return violation_in(view, "only_conflicts_removed",
                       fmt::format("removes {}, although its leader, node {}, has the same entry",
                                   entry_text(from, term), view.heard_from.value));
+}
+
+// A late reply may lower either index in the TLA+ specification, even the next index below the
+// match index. So neither their order nor their monotonicity is checked.
+Finding AnyRaftSteps::check_progress(const World& world, const StepView& view) const {
+  const u64 last = view.log->last_index().value;
+  for (const auto& [peer, progress] :
+       world.host(view.node).node->as<UserRaftNode>().mirror().progress()) {
+    const LogIndex match{progress.match_index};
+    std::string problem;
+    if (progress.next_index == 0) {
+      problem = "indexes begin at 1";
+    } else if (progress.next_index > last + 1 || match.value > last) {
+      problem = fmt::format("its own log ends at {}", last);
+    } else if (match != LogIndex{} && highest_terms_[peer.value - 1] <= view.term &&
+               (holding(world, match, view.log->term_at(match)) & set_of(peer)) == 0) {
+      problem = "that node lacks " + entry_text(match, view.log->term_at(match));
+    } else {
+      continue;
+    }
+    return violation_in(view, "replication_progress",
+                        fmt::format("has next index {} and match index {} for node {}, but {}",
+                                    progress.next_index, match.value, peer.value, problem));
+  }
+  return std::nullopt;
 }
 
 }  // namespace snowflk::sim

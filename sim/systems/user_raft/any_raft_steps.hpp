@@ -34,10 +34,12 @@ class AnyRaftSteps {
   Finding elected(const World& world, const StepView& view);
   [[nodiscard]] Finding committed(const World& world, const StepView& view) const;
   [[nodiscard]] Finding truncated(const World& world, const StepView& view, LogIndex from) const;
+  [[nodiscard]] Finding check_progress(const World& world, const StepView& view) const;
 
   std::map<std::pair<Term, NodeId>, Candidacy> candidacies_;
   std::array<std::vector<Term>, kNodesMax> logs_;  // as they were before the step
   LogIndex commit_;                                // the highest of any node
+  std::array<Term, kNodesMax> highest_terms_{};    // of each node, across restarts
 };
 
 }  // namespace snowflk::sim

@@ -85,6 +85,12 @@ Finding RaftMirror::update(const LightStep& step, const AnyServer& server, NodeI
                         fmt::format("has the commit index {}, but its log ends at {}",
                                     status.commit_index, status.last_index));
   }
+  progress_.clear();
+  for (const NodeId peer : step.options.voters) {
+    if (role_ != raft::Role::leader || peer == step.options.self) continue;
+    if (const auto reported = server.progress(peer.value)) progress_.emplace_back(peer, *reported);
+  }
+  reported_commit_ = status.commit_index;
   // By the letter of Figure 2, a late AppendEntries can lower the commit index. That is harmless.
   if (status.commit_index > commit_.value) {
     commit_ = LogIndex{status.commit_index};

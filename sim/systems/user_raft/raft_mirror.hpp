@@ -18,6 +18,10 @@ class RaftMirror {
   Finding update(const LightStep& step, const AnyServer& server, NodeId from, LogIndex written);
 
   [[nodiscard]] RaftView view() const { return {role_, term_, vote_, leader_, commit_, &log_}; }
+  /// What a leader reports of its followers; empty for other roles.
+  [[nodiscard]] const auto& progress() const { return progress_; }
+  /// Unlike the commit index of view(), this one can decrease.
+  [[nodiscard]] u64 reported_commit() const { return reported_commit_; }
 
  private:
   [[nodiscard]] Finding check(const LightStep& step, const protocol::Status& status) const;
@@ -35,7 +39,10 @@ class RaftMirror {
   raft::Log log_;
   u64 turn_ = 0;           // the index that was last compared in turn
   protocol::Entry entry_;  // reused
-  SNOWFLK_STATE(role_, term_, vote_, leader_, commit_, log_, turn_, SNOWFLK_NOT_STATE(entry_));
+  std::vector<std::pair<NodeId, protocol::Progress>> progress_;
+  u64 reported_commit_ = 0;
+  SNOWFLK_STATE(role_, term_, vote_, leader_, commit_, log_, turn_, SNOWFLK_NOT_STATE(entry_),
+                SNOWFLK_NOT_STATE(progress_), SNOWFLK_NOT_STATE(reported_commit_));
 };
 
 }  // namespace snowflk::sim

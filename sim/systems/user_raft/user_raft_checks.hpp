@@ -1,9 +1,13 @@
 // The checkers of a user's Raft. They demand only what holds for every Raft.
 #pragma once
 
+#include <fmt/format.h>
 #include "sim/systems/raft/raft_checks.hpp"
+#include "sim/systems/user/fault_model_monitor.hpp"
 #include "sim/systems/user/user_node.hpp"
 #include "sim/systems/user_raft/any_raft_steps.hpp"
+#include "sim/systems/user_raft/user_raft_node.hpp"
+#include "sim/world/world.hpp"
 
 namespace snowflk::sim {
 
@@ -15,6 +19,10 @@ class UserRaftChecks final : public RaftChecks {
     return std::make_unique<UserRaftChecks>(*this);
   }
   void expect(const std::string& property) override { expected_ = property; }
+  void observe_faults(const World& world, const StepRecord& record) override {
+    limits_.observe(world, record);
+  }
+  [[nodiscard]] std::string exceeded_limit() const override { return limits_.note(); }
 
  protected:
   void check_step(const World& world, const StepView& view) override {
@@ -25,6 +33,14 @@ class UserRaftChecks final : public RaftChecks {
       if (!waive(wrong) && (!expected_ || expected_ == wrong.property)) keep(std::move(wrong));
     }
     keep(leader_append_only_.observe(view));
+    const u64 commit = world.host(view.node).node->as<UserRaftNode>().mirror().reported_commit();
+    if (commit < view.commit.value) {
+      warn("commit_index_fell",
+           fmt::format(
+               "the commit index of node {} fell from {} to {} without a restart. Raft's "
+               "specification allows that, but entries may be applied twice; only ever raise it",
+               view.node.value, view.commit.value, commit));
+    }
     if (view.events.empty()) return;
     check_figure3(view);
     committed_log_.observe(view);
@@ -32,6 +48,7 @@ class UserRaftChecks final : public RaftChecks {
 
  private:
   AnyRaftSteps any_raft_steps_;
+  FaultModelMonitor limits_;
   std::optional<std::string> expected_;
 };
 

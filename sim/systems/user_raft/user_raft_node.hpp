@@ -9,6 +9,8 @@ namespace snowflk::sim {
 class UserRaftNode final : public UserNode {
  public:
   using UserNode::UserNode;
+  /// REQUIRES: the node has started.
+  [[nodiscard]] const RaftMirror& mirror() const { return *mirror_; }
   [[nodiscard]] std::unique_ptr<SimNode> clone() const override {
     return std::make_unique<UserRaftNode>(*this);
   }

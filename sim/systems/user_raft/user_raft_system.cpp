@@ -5,6 +5,8 @@
 #include "sim/swarm/subjects/subjects.hpp"
 #include "sim/systems/light/raft_convergence.hpp"
 #include "sim/systems/raft/final_writes.hpp"
+#include "sim/systems/user/allowed_faults.hpp"
+#include "sim/systems/user/fault_model.hpp"
 #include "sim/systems/user_raft/user_raft_checks.hpp"
 #include "sim/systems/user_raft/user_raft_node.hpp"
 
@@ -35,11 +37,35 @@ class UserRaftSystem final : public UserSystem {
     UserSystem::restrict_options(options);
     options.workload.readers = 0;
   }
+  void adapt_drawn(WorldOptions& options, const AnyProtocol* user_code) const override {
+    adopt(options, user_code);
+  }
+  void limit_to_fault_model(WorldOptions& options) const override {
+    UserSystem::limit_to_fault_model(options);
+    options.faults.left_out_max =
+        std::min(options.faults.left_out_max, left_out_max(options.nodes));
+  }
+  [[nodiscard]] std::optional<std::string> invalid_code(const AnyProtocol& code) const override {
+    const u32 lost = fault_model_of(code).down_for_good;
+    if (lost == 0 || lost == stores::kMinority) return UserSystem::invalid_code(code);
+    return "down_for_good of a Raft must be 0 or \"minority\"";
+  }
 
   // With the rules of Figure 2 alone, a node that is heard but hears nobody can stop a cluster.
   [[nodiscard]] std::vector<LeftOut> draw_left_out(World& world) const override {
     using enum LastingFault;
-    return draw_minority(world, {disk_full, disk_stalled, deaf});
+    if (!has_fault_model(*world.options().user_code)) {
+      return draw_minority(world, {disk_full, disk_stalled, deaf});
+    }
+    // The convergence check must not wait for a node that never restarts.
+    u32 lost = fault_model_of(world.options()).restarts ? 0 : nodes_down(world);
+    for (const LeftOut& drawn : draw_down_for_good(world)) lost |= set_of(drawn.node);
+    std::vector<LeftOut> left_out;
+    for (const NodeId node : world.nodes()) {
+      if ((lost & set_of(node)) == 0 || world.is_left_out(node)) continue;
+      left_out.push_back({.node = node, .fault = LastingFault::down});
+    }
+    return left_out;
   }
   [[nodiscard]] bool converges(scenario::RunState& run, VirtualTime limit) const override {
     return light_raft_converges(run, limit, user_raft_serves);
@@ -75,6 +101,7 @@ class UserRaftSystem final : public UserSystem {
   [[nodiscard]] bool reports_election_timeouts() const override { return false; }
 
  protected:
+  [[nodiscard]] Duration default_recovery_time() const override { return seconds(60); }
   [[nodiscard]] std::string unsupported_command(std::span<const std::string_view> words,
                                                 const AnyProtocol* user_code) const override {
     const std::vector<std::byte> command = encoded(words);

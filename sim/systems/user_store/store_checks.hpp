@@ -1,8 +1,8 @@
 // The checkers of a user's store.
 #pragma once
 
-#include "sim/systems/user_store/claim_watch.hpp"
-#include "sim/systems/user_store/store_claims.hpp"
+#include "sim/systems/user/fault_model.hpp"
+#include "sim/systems/user/fault_model_monitor.hpp"
 #include "sim/systems/user_store/store_node.hpp"
 #include "sim/systems/user_store/store_rules.hpp"
 
@@ -28,10 +28,7 @@ class StoreChecks final : public Checks {
   void observe_clock_jump(const World& world) override {
     limits_.require(fault_model_of(world.options()).clock_jumps, "clock_jumps");
   }
-  [[nodiscard]] std::string exceeded_limit() const override {
-    if (limits_.exceeded().empty()) return {};
-    return "this run goes beyond the store's claim \"" + std::string{limits_.exceeded()} + '"';
-  }
+  [[nodiscard]] std::string exceeded_limit() const override { return limits_.note(); }
 
  protected:
   void check_step(const World& world, const StepView& view) override {
@@ -44,7 +41,7 @@ class StoreChecks final : public Checks {
 
  private:
   StoreRules rules_;
-  ClaimWatch limits_;
+  FaultModelMonitor limits_;
 };
 
 }  // namespace snowflk::sim

@@ -3,7 +3,6 @@
 #include <map>
 
 #include "sim/systems/user_raft/raft_mirror.hpp"
-#include "sim/systems/user_store/store_claims.hpp"
 #include "sim/systems/user_store/store_server.hpp"
 
 namespace snowflk::sim {
@@ -26,13 +25,6 @@ Finding StoreNode::while_repeating(const std::function<Finding()>& repeat) {
 void StoreNode::start(const LightStep& step, Incarnation incarnation, u64 entropy) {
   front_ = {.starts = incarnation.value, .requests = front_.requests};
   UserNode::start(step, incarnation, entropy);
-}
-
-void StoreNode::crash(const Host& host, Unsynced unsynced, Traps& traps) {
-  UserNode::crash(host, unsynced, traps);
-  // A trap that was armed before this crash could take more nodes down than the store survives.
-  const auto nodes = static_cast<u32>(options().voters.size());
-  if (down_max(code().store->survives, nodes) < nodes) traps.disarm_random();
 }
 
 void StoreNode::step(const node::Now& now, const node::Input& input, node::Effects& effects) {

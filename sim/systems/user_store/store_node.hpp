@@ -15,8 +15,7 @@ class StoreNode final : public UserNode {
   [[nodiscard]] std::unique_ptr<SimNode> clone() const override {
     return std::make_unique<StoreNode>(*this);
   }
-  void crash(const Host& host, Unsynced unsynced, Traps& traps) override;
-  [[nodiscard]] bool may_restart() const override { return code().store->survives.restarts; }
+  [[nodiscard]] bool is_recovering() const override { return front_.recovers; }
   void step(const node::Now& now, const node::Input& input, node::Effects& effects) override;
   void after_step(World& world, const node::Effects& effects) override;
   void add_to_digest(Digest& digest) const override;

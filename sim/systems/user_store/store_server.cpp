@@ -148,6 +148,7 @@ void StoreServer::set_timer(std::string_view name, stores::Time after) {
   if (!host_.takes_call()) return;
   timers_[std::string{name}] =
       now() + std::clamp(after, stores::Time{}, stores::Time::max() - now());
+  host_.note_timer(Duration{after.count()});
   if (timers_.size() > kStoreTimersMax) {
     host_.object(fmt::format("has more than {} timers", kStoreTimersMax));
   }

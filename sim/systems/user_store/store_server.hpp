@@ -45,7 +45,7 @@ class StoreServer final : public AnyServer, private stores::Host {
 
   /// False: the call has no effect.
   bool add_deed(StoreDeed::Kind kind, std::string_view name, std::string_view value = {});
-  /// Nothing: no client waits for it.
+  /// Returns nullopt if the request has been answered already.
   std::optional<stores::Request> close_request(u64 id);
   /// Follows each call of the node: it gets its messages to itself, and the earliest timer is set.
   void end_call();

@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "sim/base/text/printable.hpp"
-#include "sim/systems/user_store/claimed_faults.hpp"
+#include "sim/systems/user/allowed_faults.hpp"
 #include "sim/systems/user_store/coverage.hpp"
 #include "sim/systems/user_store/store_checks.hpp"
 #include "sim/systems/user_store/store_serves.hpp"
@@ -35,13 +35,12 @@ class StoreSystem final : public UserSystem {
     return options.user_code->store->has_cas ? CommandMix::registers_with_cas
                                              : CommandMix::registers;
   }
-  [[nodiscard]] std::optional<std::string> invalid_code(const AnyProtocol& code) const override {
-    if (auto why = UserSystem::invalid_code(code)) return why;
-    return invalid(code.store->survives);
-  }
+
   void restrict_options(WorldOptions& options) const override {
     UserSystem::restrict_options(options);
-    options.converge_within = Duration{fault_model_of(options).served_within.count()};
+    if (!bounds_recovery(fault_model_of(options))) {
+      options.converge_within = options.scope.stretched(default_recovery_time());
+    }
     options.faults.coup_every = options.faults.kind_loss_every = Duration{0};
   }
   void adapt_drawn(WorldOptions& options, const AnyProtocol* user_code) const override {
@@ -49,19 +48,16 @@ class StoreSystem final : public UserSystem {
   }
 
   void limit_to_fault_model(WorldOptions& options) const override {
-    swarm::limit_to_claims(fault_model_of(options), options);
+    UserSystem::limit_to_fault_model(options);
+    swarm::limit_history(options);
   }
   [[nodiscard]] bool admit_fault(const World& world, Fault& fault) const override {
-    const stores::Survives& survives = fault_model_of(world.options());
-    fault.ppm = fault.ppm * survives.drift_ppm / kDriftPpmMax;
+    const WorldOptions& options = world.options();
     fault.by = fault.by / 10;  // A jump of up to a second suits the length of its worlds.
-    return is_claimed(fault.kind, survives, world.size());
-  }
-  [[nodiscard]] bool may_crash(const World& world, NodeId node) const override {
-    return sim::may_crash(world, node);
-  }
-  [[nodiscard]] bool may_lose_messages(const WorldOptions& options) const override {
-    return fault_model_of(options).loss;
+    // A clock that stands still longer could use up the time to recover.
+    if (fault.by > Duration{0}) fault.by = options.scope.scaled(fault.by);
+    return fault.kind != FaultClass::coup && fault.kind != FaultClass::kind_loss &&
+           UserSystem::admit_fault(world, fault);
   }
   [[nodiscard]] NodeId fault_target(const World& world) const override {
     return world.clients().last_server();
@@ -145,6 +141,9 @@ class StoreSystem final : public UserSystem {
   }
 
  protected:
+  [[nodiscard]] Duration default_recovery_time() const override {
+    return Duration{stores::Survives{}.served_within.count()};
+  }
   [[nodiscard]] std::string unsupported_command(std::span<const std::string_view> words,
                                                 const AnyProtocol* user_code) const override {
     const auto is_text = [](std::string_view word) { return printable(word) == word; };

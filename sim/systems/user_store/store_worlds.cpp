@@ -4,26 +4,6 @@
 #include "sim/base/system.hpp"
 
 namespace snowflk::sim::swarm {
-namespace {
-
-void limit_network(const stores::Survives& survives, NetworkOptions& network) {
-  network.flip_ppm = 0;  // For a store, that is only another loss.
-  if (!survives.loss) network.loss_ppm = network.queue_max = 0;
-  if (!survives.duplicates) {
-    network.duplicate_ppm = network.straggler_ppm = network.late_answer_ppm = 0;
-  }
-  if (!survives.reordering) network.reorder_ppm = 0;
-  if (!survives.reordering || bounds_delay(survives)) {
-    network.tail_ppm = network.straggler_ppm = network.late_answer_ppm = 0;
-  }
-  if (!bounds_delay(survives)) return;
-  // A random delay exceeds 32 times its mean once in 10^14 messages.
-  const Duration most{survives.delay.count()};
-  network.delay_min = std::min(network.delay_min, most / 2);
-  network.delay_mean = std::min(network.delay_mean, (most - network.delay_min) / 32);
-}
-
-}  // namespace
 
 WorldOptions drawn_for_store(WorldOptions options, const AnyProtocol& store) {
   Prng prng = stream_of(options.seed, 1, Stream::swarm_protocol);
@@ -78,16 +58,7 @@ void focus_on_few_faults(u32 number, WorldOptions& options) {
   }
 }
 
-void limit_to_claims(const stores::Survives& survives, WorldOptions& options) {
-  FaultOptions& faults = options.faults;
-  for (const FaultRow& row : kFaultRows) {
-    if (!is_claimed(row.kind, survives, options.nodes)) faults.*row.every = Duration{0};
-  }
-  faults.clock_leap = Duration{0};
-  if (faults.left_out_max != 0) faults.left_out_max = down_for_good_max(survives, options.nodes);
-  limit_network(survives, options.network);
-  options.clock = {.drift_ppm_max = std::min(options.clock.drift_ppm_max, survives.drift_ppm),
-                   .wall_offset_max = {}};
+void limit_history(WorldOptions& options) {
   WorkloadOptions& workload = options.workload;
   workload.clients = std::clamp(workload.clients, 1U, 8U);
   workload.readers = std::min(workload.readers, workload.clients - 1);

@@ -1,7 +1,7 @@
 // Turns a drawn world of light nodes into one for a user's store.
 #pragma once
 
-#include "sim/systems/user_store/store_claims.hpp"
+#include "sim/systems/user/fault_model.hpp"
 
 namespace snowflk::sim::swarm {
 
@@ -9,7 +9,7 @@ namespace snowflk::sim::swarm {
 WorldOptions drawn_for_store(WorldOptions options, const AnyProtocol& store);
 /// Three or five nodes get one or two classes of faults, and get them often.
 void focus_on_few_faults(u32 number, WorldOptions& options);
-/// Takes away what the store does not claim to survive, and histories too hard to check.
-void limit_to_claims(const stores::Survives& survives, WorldOptions& options);
+/// Limits the workload, so that the linearizability checker can decide its history.
+void limit_history(WorldOptions& options);
 
 }  // namespace snowflk::sim::swarm

@@ -5,7 +5,7 @@
 #include <fmt/ranges.h>
 
 #include "sim/hunt/recipe.hpp"
-#include "sim/systems/user_store/store_claims.hpp"
+#include "sim/systems/user/fault_model.hpp"
 #include "tests/sim/scenario/scenario_of.hpp"
 
 namespace snowflk::sim {
@@ -118,7 +118,7 @@ TEST_CASE("a script that goes beyond a claim is named as such") {
     const auto result = ClaimingStore{survives}.run(text);
     CHECK(result.exceeds_model);
     CHECK(result.violation.value().details ==
-          fmt::format("this run goes beyond the store's claim \"{}\"\n", claim));
+          fmt::format("this run is outside the declared fault model: \"{}\"\n", claim));
   };
   // The first message is sent before its receiver starts, and the last event is the late one.
   const std::string by_hand = R"({"story": "A fault.", "nodes": 2, "heal": false, "by_hand": )";

@@ -20,6 +20,7 @@
 #include "sim/host/base/stop_signals.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/help.hpp"
+#include "tools/cli/base/verdict_options.hpp"
 
 namespace snowflk::host::cli {
 namespace {
@@ -27,6 +28,20 @@ namespace {
 bool is_named_by(const Subcommand& command, std::span<const std::string> words) {
   if (!command.is_in_sim) return !words.empty() && words[0] == command.name;
   return words.size() > 1 && words[0] == "sim" && words[1] == command.name;
+}
+
+void add_shared_options(const Subcommand& command, CLI::App& added,
+                        std::vector<Wrapper>& wrappers) {
+  // The only group with such options is `campaign`, which begins with `run` and `merge`.
+  const bool is_group = added.get_require_subcommand_min() != 0;
+  if (command.add_options != nullptr) {
+    wrappers.push_back(command.add_options(is_group ? *added.get_subcommand(0) : added));
+  }
+  if (!command.has_verdict) return;
+  if (!is_group) return wrappers.push_back(add_verdict_options(added, Exit::unfinished));
+  for (const int at : {0, 1}) {
+    wrappers.push_back(add_verdict_options(*added.get_subcommand(at), Exit::found));
+  }
 }
 
 /// Adding all commands takes milliseconds, so it adds only the named one if that is enough.
@@ -45,11 +60,7 @@ void add_commands(const Target& target, CLI::App& root, Subcommands commands,
     if (!target.provides(command.needs)) continue;
     CLI::App& parent = sim != nullptr && command.is_in_sim ? *sim : root;
     command.add(parent, action);
-    if (command.add_options == nullptr) continue;
-    // Of a group of commands, the first one runs something.
-    CLI::App* added = parent.get_subcommand(std::string{command.name});
-    if (added->get_require_subcommand_min() != 0) added = added->get_subcommand(0);
-    wrappers.push_back(command.add_options(*added));
+    add_shared_options(command, *parent.get_subcommand(std::string{command.name}), wrappers);
   }
 }
 

@@ -18,6 +18,7 @@ struct Subcommand {
   bool is_in_sim = false;
   bool describes_all = false;  // whether it reads the options of the other commands
   AddOptions* add_options = nullptr;
+  bool has_verdict = false;  // It takes --strict and --junit.
 };
 /// In the order of --help.
 using Subcommands = std::span<const Subcommand>;
@@ -31,6 +32,11 @@ constexpr Subcommand sim_command(std::string_view name, AddCommand* add,
 constexpr Subcommand with_node(std::string_view name, AddCommand* add) {
   Subcommand command = sim_command(name, add);
   command.add_options = add_node_options;
+  return command;
+}
+
+constexpr Subcommand with_verdict(Subcommand command) {
+  command.has_verdict = true;
   return command;
 }
 

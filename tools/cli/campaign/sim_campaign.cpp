@@ -16,6 +16,7 @@
 #include "sim/host/campaign/campaign_run.hpp"
 #include "sim/host/campaign/campaign_summary.hpp"
 #include "sim/host/run/scope.hpp"
+#include "sim/host/search/time_scale.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/jobs_option.hpp"
 #include "tools/cli/run/run_many.hpp"
@@ -91,15 +92,16 @@ OrExit<ShardIdentity> identity_of(const RunArguments& arguments, const Loaded& l
 }
 
 Exit run(const Target& target, const RunArguments& arguments) {
+  const auto budget = parse_budget(arguments.budget);
+  if (!budget) return budget.error();
   const auto loaded =
-      with_scope(arguments.scenario.empty() ? swarm_of(target, arguments.swarm)
-                                            : load_scenario(target, arguments.scenario),
-                 arguments.scope);
+      arguments.scenario.empty()
+          ? fitted_swarm(swarm_of(target, arguments.swarm), arguments.scope, *budget)
+          : with_scope(load_scenario(target, arguments.scenario), arguments.scope);
   if (!loaded) return loaded.error();
   const auto identity = identity_of(arguments, *loaded);
   if (!identity) return identity.error();
-  const auto budget = parse_budget(arguments.budget);
-  if (!budget) return budget.error();
+
   std::filesystem::path out = arguments.out;
   if (out.empty()) out = environment_or("TEST_UNDECLARED_OUTPUTS_DIR", "campaigns");
   if (arguments.print_directory) return print_result((out / identity->campaign).string() + '\n');
@@ -188,7 +190,7 @@ Exit merge(const MergeArguments& arguments) {
   const auto merged = merge_of(arguments.from);
   if (!merged) return merged.error();
   if (const auto problem = write_merged(arguments.into, *merged)) return refuse(*problem);
-  return print_result(summary_of(*merged), exit_of(*merged));
+  return print_summary(*merged);
 }
 
 Exit report(const MergeArguments& arguments) {

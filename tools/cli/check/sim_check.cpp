@@ -13,6 +13,7 @@
 #include "sim/history/read/first_values.hpp"
 #include "sim/history/sessions.hpp"
 #include "sim/host/base/build_id.hpp"
+#include "sim/host/base/command_log.hpp"
 #include "sim/host/base/files.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/host/base/status_line.hpp"
@@ -22,6 +23,7 @@
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/overwriting.hpp"
 #include "tools/cli/base/ticker.hpp"
+#include "tools/cli/check/history_evidence.hpp"
 
 namespace snowflk::host::cli {
 namespace {
@@ -81,7 +83,8 @@ Exit exit_of(sim::Judgement judgement) {
   return judgement == sim::Judgement::undecided ? Exit::unfinished : Exit::linearizability;
 }
 
-std::string as_json(const sim::History& history, const sim::LinearVerdict& verdict) {
+std::string as_json(const sim::History& history, const sim::LinearVerdict& verdict,
+                    const Summary& tested) {
   nlohmann::ordered_json json;
   json["verdict"] = name_of(verdict.judgement);
   json["operations"] = history.operations().size();
@@ -94,6 +97,7 @@ std::string as_json(const sim::History& history, const sim::LinearVerdict& verdi
                                  {"process", history.operation(id).process},
                                  {"text", describe(history, id)}});
   }
+  json.update(nlohmann::ordered_json::parse(tested.line(true)));
   return json.dump(-1, ' ', false, nlohmann::ordered_json::error_handler_t::replace);
 }
 
@@ -129,8 +133,33 @@ void print_diagnostics(const std::string& file, const sim::ReadDiagnostics& diag
   for (const sim::InputWarning& warning : diagnostics.warnings) {
     const std::string more =
         warning.count == 1 ? "" : fmt::format("; {} more like this", warning.count - 1);
-    complain(fmt::format("warning: {}:{}: {}{}", file, warning.line, warning.what, more));
+    warn(fmt::format("{}:{}: {}{}", file, warning.line, warning.what, more));
   }
+}
+
+Exit print_verdict(const sim::History& history, const sim::LinearVerdict& verdict,
+                   const CheckArguments& arguments) {
+  Exit exit = exit_of(verdict.judgement);
+  if (exit == Exit::pass) exit = report_assessment(assess_history(history));
+  if (exit == Exit::linearizability) log_failure({"history", "linearizability", verdict.sentence});
+  const Evidence evidence{.operations = sim::scenario::count_operations(history, 0)};
+  Summary tested;
+  tested.add("answered", evidence.all_operations().answered).json().key("by_kind").begin_object();
+  for (const auto& [kind, counts] : evidence.operations) {
+    tested.json().member(kind, counts.answered);
+  }
+  tested.json().end_object();
+  if (!evidence.operations.empty()) tested.text("by_kind", answers_by_kind(evidence));
+  add_caveats(tested);
+  const std::string text = report_text(history, verdict) + ' ' + tested.line(false);
+  log_summary(text);
+  const std::string report = arguments.json ? as_json(history, verdict, tested) : text;
+  if (arguments.export_form.empty() || arguments.export_file != "-") {
+    return print_line(report, exit);
+  }
+  // Standard output holds only the exported history.
+  std::fputs((report + '\n').c_str(), stderr);
+  return exit;
 }
 
 Exit run_check(const CheckArguments& arguments) {
@@ -164,14 +193,7 @@ Exit run_check(const CheckArguments& arguments) {
     });
     if (!save_file(arguments.page, page)) return Exit::environment;
   }
-  const std::string report =
-      arguments.json ? as_json(*history, verdict) : report_text(*history, verdict);
-  if (arguments.export_form.empty() || arguments.export_file != "-") {
-    return print_line(report, exit_of(verdict.judgement));
-  }
-  // Standard output holds only the exported history.
-  std::fputs((report + '\n').c_str(), stderr);
-  return exit_of(verdict.judgement);
+  return print_verdict(*history, verdict, arguments);
 }
 
 }  // namespace

@@ -9,6 +9,7 @@
 #include "sim/host/hunt/corpus_files.hpp"
 #include "sim/host/hunt/hunt_report.hpp"
 #include "sim/host/search/shard.hpp"
+#include "sim/host/search/time_scale.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/base/jobs_option.hpp"
 #include "tools/cli/run/run_many.hpp"
@@ -84,7 +85,7 @@ OrExit<sim::hunt::HuntOptions> hunt_options(const Target& target, const HuntArgu
 }
 
 Exit run(const Target& target, const HuntArguments& arguments) {
-  const sim::hunt::Subject subject{target.service, target.user_code, arguments.scope};
+  sim::hunt::Subject subject{target.service, target.user_code, arguments.scope};
   const auto budget = parse_budget(arguments.budget);
   if (!budget) return budget.error();
   if (!*budget || (*budget)->count() == 0) {
@@ -98,6 +99,7 @@ Exit run(const Target& target, const HuntArguments& arguments) {
   if (!arguments.distil.empty()) {
     return distil_into(arguments.distil, subject, options->corpus, search.jobs);
   }
+  subject.scope = with_time_scale(target, subject.scope, search.budget);
   SearchDriver driver{kHuntPolicy, search};
   if (driver.saves_failures() && !can_write_in(search.failures)) return Exit::environment;
   if (!arguments.corpus.empty() && !can_write_in(arguments.corpus)) return Exit::environment;

@@ -98,8 +98,18 @@ bool ended_alike(const Target& target, const RunIdentity& identity, Ending recor
 /// Prints that a replay differs from its recording.
 Exit diverged(const Target& target, const RunIdentity& identity, const std::string& why) {
   const std::string note = note_on_identity(target, identity);
-  return print_result(fmt::format("{}{}{}\nverdict=diverged seed={}\n", note,
-                                  note.empty() ? "" : "\n", why, identity.seed),
+  std::string text = why + '\n';
+  if (!note.empty()) {
+    text = fmt::format(
+        "{}\n{}A trace replays exactly only on the code that recorded it, so this does not show "
+        "whether a bug is fixed. You can:\n"
+        "  run its scenario and seed on this build: {}\n"
+        "  search for the failure again: {}\n"
+        "  with build {}, make a scenario that survives most code changes: {}\n",
+        note, text, sim_command_line(target, "replay FILE --page run.html"),
+        sim_command_line(target, "hunt"), identity.build, sim_command_line(target, "shrink FILE"));
+  }
+  return print_result(fmt::format("{}verdict=diverged seed={}\n", text, identity.seed),
                       Exit::diverged);
 }
 
@@ -108,7 +118,8 @@ Exit report_replay(const Loaded& loaded, const RunIdentity& identity, const Fini
                    const std::string& difference, bool json) {
   if (!difference.empty()) return diverged(loaded.target, identity, difference);
   if (const auto note = note_on_identity(loaded.target, identity); !note.empty()) complain(note);
-  return print_result(result_lines(loaded, run, json), exit_of(run));
+  Output out;
+  return conclude(loaded, run, json, out);
 }
 
 /// How the run that `comparer` has watched differs from the trace; empty if it does not.
@@ -213,7 +224,8 @@ Exit write_files(const Target& target, const ReplayArguments& wanted) {
   Finished run;
   if (!run_into_files(named->loaded, named->seed, files, nullptr, run)) return Exit::environment;
   warn_of_another_run(target, wanted.file, run);
-  return print_result(result_lines(named->loaded, run, false), exit_of(run));
+  Output out;
+  return conclude(named->loaded, run, false, out);
 }
 
 Exit run(const Target& target, const ReplayArguments& wanted) {

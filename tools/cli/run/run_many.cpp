@@ -22,9 +22,10 @@ Exit finish_seeds(const sim::Scope& scope, SearchDriver& driver) {
   line.add("seeds", totals.runs()).add("passed", totals.passed).add("failed", totals.failed);
   line.add("events", totals.events);
   line.add("events_per_s", per_second(totals.events, static_cast<u64>(driver.elapsed().count())));
-  line.add_count("excused", totals.excused).add_count("undecided", totals.undecided);
+  line.add_count("excused", totals.evidence.excused_runs)
+      .add_count("undecided", totals.evidence.undecided_runs);
   line.add_count("twice", totals.twice).words(scope_summary(scope));
-  if (!scope.waived.empty()) line.add("waived_runs", totals.waived);
+  if (!scope.waived.empty()) line.add("waived_runs", totals.evidence.waived_runs);
   return driver.finish(line.add_count("not_run", totals.not_run), totals.not_run == 0);
 }
 
@@ -54,6 +55,10 @@ void add_seeds_options(CLI::App& command, SeedsArguments& arguments) {
                      "The share of seeds to run twice and compare, such as 1/8 or 0 [5%]");
   command.add_flag("--json", arguments.json, "Print one JSON object for each seed");
   command.add_flag("--quiet", arguments.quiet, "Print nothing for seeds that pass");
+  command
+      .add_flag("--verbose", arguments.verbose,
+                "Print every seed and its faults on a terminal too, as in piped output")
+      ->excludes("--quiet");
   add_scope_options(command, arguments.scope);
 }
 
@@ -113,9 +118,12 @@ struct SwarmCoverage {
 };
 
 void print_seed(const Loaded& loaded, const Finished& run, const SeedsArguments& arguments,
-                Output& out) {
-  if (arguments.quiet && exit_of(run) == Exit::pass) return;
-  if (!arguments.json && loaded.scenario.swarm) out.line(faults_line(loaded, run));
+                SearchDriver& driver) {
+  const bool is_brief = stdout_is_terminal() && !arguments.verbose && !arguments.json;
+  if ((arguments.quiet || is_brief) && exit_of(run) == Exit::pass) return;
+  if (stdout_is_terminal()) driver.clear_status();
+  Output& out = driver.out();
+  if (!is_brief && !arguments.json && loaded.scenario.swarm) out.line(faults_line(loaded, run));
   out.write(result_lines(loaded, run, arguments.json));
   if (stdout_is_terminal() || arguments.json) out.flush();
 }
@@ -153,8 +161,8 @@ Exit run_many(const Loaded& loaded, const sim::SeedRange& seeds, const SeedsArgu
   driver.run_seeds(seeds, *twice, seed_runner(loaded, keeps_ledger), [&](Finished& run) {
     coverage.add(loaded, run);
     driver.save_trace(loaded, run);
-    if (stdout_is_terminal()) driver.clear_status();
-    print_seed(loaded, run, arguments, out);
+    log_if_failed(loaded, run);
+    print_seed(loaded, run, arguments, driver);
     return !out.reader_left() && !out.failed();
   });
   if (driver.failed_to_start()) return out.finish(Exit::environment);

@@ -20,6 +20,7 @@ struct SeedsArguments {
   unsigned jobs = 1;
   bool json = false;
   bool quiet = false;
+  bool verbose = false;
   bool report = false;
 };
 /// Adds the options that `sim run` and `sim swarm` share.

@@ -1,9 +1,10 @@
-// The options --nodes, --stage and --waive.
+// The options --nodes, --stage, --waive and --time-scale.
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "sim/base/properties.hpp"
+#include "sim/scenario/syntax/quantity.hpp"
 #include "tools/cli/run/run_many.hpp"
 
 namespace snowflk::host::cli {
@@ -45,6 +46,15 @@ void add_scope_options(CLI::App& command, sim::Scope& scope) {
       ->delimiter(',')
       ->take_all()
       ->each(take_waived);
+  const auto take_time_scale = [&scope](const std::string& text) {
+    scope.time_scale = sim::scenario::parse_duration(text).value_or(Duration{0});
+    if (!sim::is_time_scale(scope.time_scale)) {
+      throw CLI::ValidationError{"--time-scale", sim::kValidTimeScales};
+    }
+  };
+  command.add_option_function<std::string>("--time-scale", take_time_scale,
+                                           "For your nodes: their longest timeout, such as 5s; "
+                                           "random worlds are scaled to it [measured]");
 }
 
 }  // namespace snowflk::host::cli

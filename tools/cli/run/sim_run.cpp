@@ -7,7 +7,9 @@
 #include <fmt/format.h>
 
 #include "sim/base/random.hpp"
+#include "sim/base/releases.hpp"
 #include "sim/host/base/build_id.hpp"
+#include "sim/host/base/command_log.hpp"
 #include "sim/host/base/current_run.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/host/run/failure_file.hpp"
@@ -31,6 +33,7 @@ struct SimRunArguments : SeedsArguments {
   std::string scenario;
   std::string seed;                               // empty: not given
   std::map<std::string_view, std::string> files;  // by the name of their option; empty: none
+  u32 generator = 0;                              // 0: not given
   bool legend = false;
 };
 
@@ -116,13 +119,15 @@ sim::story::Style style_of(const Loaded& loaded, u64 seed) {
 }
 
 void print_title(const Loaded& loaded, u64 seed, Output& out) {
-  out.line(fmt::format("scenario={} hash={:016x} seed={} build={} generator={}", loaded.name,
-                       loaded.scenario.hash, seed, build_id(), loaded.scenario.generator));
+  const sim::WorldOptions options = sim::scenario::run_options(loaded.scenario, seed);
+  out.write(fmt::format("scenario={} hash={:016x} seed={} build={} generator={}", loaded.name,
+                        loaded.scenario.hash, seed, build_id(), loaded.scenario.generator));
+  out.line(options.system->program(options.user_code)
+               ? ""
+               : fmt::format(" release={}", release_of(options.node)));
   out.write(sim::story::wrapped(loaded.scenario.story));
   if (loaded.scenario.swarm) {
-    out.write(sim::story::wrapped(
-        "drawn: " +
-        sim::scenario::phrase_drawn(sim::scenario::run_options(loaded.scenario, seed))));
+    out.write(sim::story::wrapped("drawn: " + sim::scenario::phrase_drawn(options)));
   }
   out.line("");
 }
@@ -177,8 +182,7 @@ Exit run_one(const Loaded& loaded, u64 seed, const SimRunArguments& arguments) {
   Finished run;
   if (arguments.json) {
     if (!run_watched(loaded, seed, arguments, nullptr, run)) return Exit::environment;
-    out.line(json_object(loaded, run));
-    return out.finish(exit_of(run));
+    return conclude(loaded, run, true, out);
   }
   if (arguments.legend) out.line(sim::story::legend());
   print_title(loaded, seed, out);
@@ -190,12 +194,7 @@ Exit run_one(const Loaded& loaded, u64 seed, const SimRunArguments& arguments) {
   if (loaded.scenario.swarm) {
     out.write(sim::story::wrapped("came: " + sim::scenario::phrase_fired(run.result.faults)));
   }
-  out.write(failure_lines(loaded, run));
-  if (!run.result.missed.empty()) {
-    out.line("the run has missed what it should test: " + run.result.missed);
-  }
-  out.line(verdict_line(run));
-  return out.finish(exit_of(run));
+  return conclude(loaded, run, false, out);
 }
 
 /// What is wrong with the files that were asked for; empty: nothing.
@@ -215,11 +214,13 @@ std::string misplaced_file(const SimRunArguments& arguments) {
 }
 
 Exit run(const Target& target, const SimRunArguments& arguments) {
-  const auto loaded = with_scope(load_scenario(target, arguments.scenario), arguments.scope);
+  const auto loaded =
+      with_scope(with_generator(load_scenario(target, arguments.scenario), arguments.generator),
+                 arguments.scope);
   if (!loaded) return loaded.error();
   if (const std::string why = misplaced_file(arguments); !why.empty()) return refuse(why);
   if (const auto note = sim::scenario::needs_newer_form(loaded->scenario)) {
-    complain(sim::scenario::describe(loaded->name, *note));
+    warn(sim::scenario::describe(loaded->name, *note));
   }
   if (arguments.seeds.empty()) {
     const auto seed = seed_option(arguments.seed, loaded->scenario.seed);
@@ -245,6 +246,10 @@ void add_sim_run(CLI::App& sim, Action& action) {
     command->add_option(name, arguments->files[name], help);
   }
   command->get_option("--chain")->excludes("--trace");
+  command
+      ->add_option("--generator", arguments->generator,
+                   "The generator version for a scenario with \"swarm\" [newest]")
+      ->check(CLI::Range(1U, sim::kGeneratorVersion));
   command->add_flag("--legend", arguments->legend, "Explain the columns of the story first");
   add_seeds_options(*command, *arguments);
   set_action(*command, action, arguments, run);

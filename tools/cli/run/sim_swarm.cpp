@@ -4,7 +4,7 @@
 #include <CLI/CLI.hpp>
 
 #include "sim/host/base/output.hpp"
-#include "sim/host/run/scope.hpp"
+#include "sim/host/search/time_scale.hpp"
 #include "tools/cli/base/commands.hpp"
 #include "tools/cli/run/run_many.hpp"
 
@@ -18,7 +18,9 @@ struct SimSwarmArguments : SeedsArguments {
 Exit run(const Target& target, const SimSwarmArguments& arguments) {
   const auto seeds = parse_seeds(arguments.seeds);
   if (!seeds) return refuse("--seeds: " + seeds.error());
-  const auto loaded = with_scope(swarm_of(target, arguments.swarm), arguments.scope);
+  const auto budget = parse_budget(arguments.budget);
+  if (!budget) return budget.error();
+  const auto loaded = fitted_swarm(swarm_of(target, arguments.swarm), arguments.scope, *budget);
   return loaded ? run_many(*loaded, *seeds, arguments) : loaded.error();
 }
 

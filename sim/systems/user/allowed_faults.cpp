@@ -1,15 +1,15 @@
-#include "sim/systems/user_store/claimed_faults.hpp"
+#include "sim/systems/user/allowed_faults.hpp"
 
 #include <bit>
-
-#include "sim/systems/user_store/store_node.hpp"
+#include "sim/systems/user/user_node.hpp"
 
 namespace snowflk::sim {
 
 u32 nodes_down(const World& world) {
   u32 down = 0;
   for (const Host& at : world.lives().hosts()) {
-    if (at.running ? front_of(at).recovers : at.starts != 0) down |= set_of(at.id);
+    if (at.running ? at.node->as<UserNode>().is_recovering() : at.starts != 0)
+      down |= set_of(at.id);
   }
   return down;
 }

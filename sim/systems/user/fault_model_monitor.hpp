@@ -5,20 +5,25 @@
 #include <map>
 #include <vector>
 
+#include <string>
 #include "sim/base/record.hpp"
 
 namespace snowflk::sim {
 
 class World;
 
-class ClaimWatch {
+class FaultModelMonitor {
  public:
-  /// After each event. REQUIRES: the world runs a store.
+  /// Called after each event.
   void observe(const World& world, const StepRecord& record);
   /// For what a script does without an event. `claim` is a literal.
   void require(bool holds, std::string_view claim);
-  /// The name of the first claim that the run has gone beyond; empty: none.
-  [[nodiscard]] std::string_view exceeded() const { return exceeded_; }
+  /// Names the first limit that the run has exceeded; empty if there is none.
+  [[nodiscard]] std::string note() const {
+    return exceeded_.empty()
+               ? ""
+               : "this run is outside the declared fault model: \"" + std::string{exceeded_} + '"';
+  }
 
  private:
   struct Sent {

@@ -1,7 +1,7 @@
 // Keeps random faults within what a user's store claims to survive.
 #pragma once
 
-#include "sim/systems/user_store/store_claims.hpp"
+#include "sim/systems/user/fault_model.hpp"
 #include "sim/world/world.hpp"
 
 namespace snowflk::sim {

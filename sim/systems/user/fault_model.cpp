@@ -1,4 +1,4 @@
-#include "sim/systems/user_store/store_claims.hpp"
+#include "sim/systems/user/fault_model.hpp"
 
 #include "sim/base/time/clock.hpp"
 
@@ -9,7 +9,29 @@ u32 claimed_count(u32 claim, u32 nodes) {
   return claim == stores::kMinority ? (nodes - 1) / 2 : std::min(claim, nodes);
 }
 
+void limit_network(const stores::Survives& survives, NetworkOptions& network) {
+  network.flip_ppm = 0;  // For a store, that is only another loss.
+  if (!survives.loss) network.loss_ppm = network.queue_max = 0;
+  if (!survives.duplicates) {
+    network.duplicate_ppm = network.straggler_ppm = network.late_answer_ppm = 0;
+  }
+  if (!survives.reordering) network.reorder_ppm = 0;
+  if (!survives.reordering || bounds_delay(survives)) {
+    network.tail_ppm = network.straggler_ppm = network.late_answer_ppm = 0;
+  }
+  if (!bounds_delay(survives)) return;
+  // A random delay exceeds 32 times its mean once in 10^14 messages.
+  const Duration most{survives.delay.count()};
+  network.delay_min = std::min(network.delay_min, most / 2);
+  network.delay_mean = std::min(network.delay_mean, (most - network.delay_min) / 32);
+}
+
 }  // namespace
+
+stores::Survives fault_model_of(const AnyProtocol& code) {
+  if (code.store != nullptr) return code.store->survives;
+  return code.survives != nullptr ? *code.survives : stores::Survives{};
+}
 
 u32 down_for_good_max(const stores::Survives& survives, u32 nodes) {
   return std::min({claimed_count(survives.down_for_good, nodes),
@@ -30,7 +52,7 @@ bool is_claimed(FaultClass kind, const stores::Survives& survives, u32 nodes) {
   if (kind == relapse) return down != 0 && survives.restarts;
   if (kind == power_cut) return down == nodes;
   if (is_among(pause, stall)) return may_pause(survives);
-  if (is_among(partition, one_way, shape)) return survives.loss;
+  if (is_among(partition, one_way, shape, coup, kind_loss)) return survives.loss;
   if (kind == jam) return jams;
   if (kind == swizzle) return jams && survives.loss;
   if (kind == clock_jump) return survives.clock_jumps;
@@ -50,6 +72,18 @@ std::optional<std::string> invalid(const stores::Survives& survives) {
     return "the claim served_within must be between 1 s and 600 s";
   }
   return std::nullopt;
+}
+
+void remove_excluded_faults(const stores::Survives& survives, WorldOptions& options) {
+  FaultOptions& faults = options.faults;
+  for (const FaultRow& row : kFaultRows) {
+    if (!is_claimed(row.kind, survives, options.nodes)) faults.*row.every = Duration{0};
+  }
+  faults.clock_leap = Duration{0};
+  if (faults.left_out_max != 0) faults.left_out_max = down_for_good_max(survives, options.nodes);
+  limit_network(survives, options.network);
+  options.clock = {.drift_ppm_max = std::min(options.clock.drift_ppm_max, survives.drift_ppm),
+                   .wall_offset_max = {}};
 }
 
 }  // namespace snowflk::sim

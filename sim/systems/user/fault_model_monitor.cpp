@@ -1,8 +1,8 @@
-#include "sim/systems/user_store/claim_watch.hpp"
+#include "sim/systems/user/fault_model_monitor.hpp"
 
 #include <bit>
 
-#include "sim/systems/user_store/claimed_faults.hpp"
+#include "sim/systems/user/allowed_faults.hpp"
 
 namespace snowflk::sim {
 namespace {
@@ -13,11 +13,11 @@ bool is_in_time(const stores::Survives& survives, Duration taken) {
 
 }  // namespace
 
-void ClaimWatch::require(bool holds, std::string_view claim) {
+void FaultModelMonitor::require(bool holds, std::string_view claim) {
   if (!holds && exceeded_.empty()) exceeded_ = claim;
 }
 
-void ClaimWatch::watch_nodes(const World& world, const StepRecord& record) {
+void FaultModelMonitor::watch_nodes(const World& world, const StepRecord& record) {
   const stores::Survives& survives = fault_model_of(world.options());
   require(!record.stopped || may_crash(world, record.node), "down");
   require(survives.clock_jumps || !std::holds_alternative<ClockJumped>(record.what), "clock_jumps");
@@ -36,7 +36,7 @@ void ClaimWatch::watch_nodes(const World& world, const StepRecord& record) {
   require(for_good <= down_for_good_max(survives, world.size()), "down_for_good");
 }
 
-void ClaimWatch::watch_arrival(const World& world, const StepRecord& record, Link& link) {
+void FaultModelMonitor::watch_arrival(const World& world, const StepRecord& record, Link& link) {
   const stores::Survives& survives = fault_model_of(world.options());
   const u64 frame = frame_hash(record.bytes) + record.cause.value;
   const bool repeats = std::exchange(link.last_frame, frame) == frame;
@@ -52,7 +52,7 @@ void ClaimWatch::watch_arrival(const World& world, const StepRecord& record, Lin
   all.erase(all.begin(), sent + 1);
 }
 
-void ClaimWatch::watch_link(const World& world, NodeId from, NodeId to, Link& link) {
+void FaultModelMonitor::watch_link(const World& world, NodeId from, NodeId to, Link& link) {
   const stores::Survives& survives = fault_model_of(world.options());
   const bool is_down = !world.is_up(to) && world.host(to).starts != 0;
   if (is_down && !survives.restarts) link.in_flight.clear();
@@ -64,9 +64,9 @@ void ClaimWatch::watch_link(const World& world, NodeId from, NodeId to, Link& li
   }
 }
 
-void ClaimWatch::observe(const World& world, const StepRecord& record) {
+void FaultModelMonitor::observe(const World& world, const StepRecord& record) {
   const stores::Survives& survives = fault_model_of(world.options());
-  if (!exceeded_.empty()) return;
+  if (!exceeded_.empty() || !has_fault_model(*world.options().user_code)) return;
   watch_nodes(world, record);
   if (survives.reordering && !bounds_delay(survives)) return;
   if (const auto* frame = std::get_if<FrameDelivered>(&record.what)) {

@@ -1,0 +1,165 @@
+#include "sim/host/run/verdict.hpp"
+
+#include <algorithm>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include "sim/host/base/command_log.hpp"
+
+namespace snowflk::host {
+namespace {
+
+// Smaller samples are often one-sided by chance.
+constexpr u64 kRunsForShares = 20;
+constexpr u64 kOperationsForShares = 100;
+constexpr u64 kOperationsForNone = 10;
+
+/// Correct systems are far above a tenth in all the shares that are checked.
+bool is_small_share(u64 part, u64 whole) { return part * 10 < whole; }
+
+void assess_answers(const Evidence& evidence, std::vector<std::string>& warnings) {
+  const auto add = [&](std::string_view kind, const sim::scenario::OperationCounts& counts) {
+    warnings.push_back(
+        fmt::format("only {} of {} {} were answered before the faults stopped, so they were hardly "
+                    "tested under faults. Check why the nodes refuse or drop them; if they need "
+                    "more time, raise --time-scale or the scenario's duration",
+                    counts.answered_in_faults, counts.sent_in_faults, kind));
+  };
+  const auto all = evidence.all_operations();
+  if (all.sent_in_faults >= kOperationsForNone && all.answered_in_faults == 0) {
+    return add("operations", all);
+  }
+  for (const auto& [kind, counts] : evidence.operations) {
+    const bool is_rare = evidence.runs >= kRunsForShares &&
+                         is_small_share(counts.answered_in_faults, counts.sent_in_faults);
+    const bool is_main_kind = !is_small_share(counts.sent_in_faults, all.sent_in_faults);
+    if (counts.sent_in_faults >= kOperationsForShares && is_main_kind &&
+        (is_rare || counts.answered_in_faults == 0)) {
+      add(kind + " operations", counts);
+    }
+  }
+}
+
+void assess_faults(const Evidence& evidence, std::vector<std::string>& warnings) {
+  if (evidence.crash_planned_runs >= kRunsForShares &&
+      is_small_share(evidence.crash_runs, evidence.crash_planned_runs)) {
+    warnings.push_back(fmt::format(
+        "a node crashed in only {} of the {} runs with random crashes. Make crashes more frequent, "
+        "or check for nodes that stay \"recovering\": they count as down",
+        evidence.crash_runs, evidence.crash_planned_runs));
+  }
+  if (evidence.random_runs < kRunsForShares) return;
+  const auto occurred = [&](const char* kind) { return evidence.faults.contains(kind); };
+  if (std::ranges::none_of(std::array{"process_crash", "machine_crash", "partition", "pause"},
+                           occurred)) {
+    warnings.emplace_back(
+        "no run had a crash, a partition or a pause; allow more faults in \"survives\"");
+  } else if (evidence.elections_won != 0 && evidence.elections_won <= evidence.runs) {
+    warnings.push_back(
+        fmt::format("{} runs elected only {} leaders, so leader changes were hardly tested; check "
+                    "the election timeout, or raise --time-scale",
+                    evidence.runs, evidence.elections_won));
+  }
+}
+
+void assess_checks(const Evidence& evidence, std::vector<std::string>& warnings) {
+  if (!is_small_share(evidence.unchecked_runs, evidence.runs)) {
+    warnings.push_back(
+        fmt::format("linearizability stayed undecided in {} of {} runs; answer more requests, with "
+                    "\"not done\" if need be, or use fewer clients",
+                    evidence.unchecked_runs, evidence.runs));
+  }
+  if (evidence.runs < kRunsForShares) return;
+  if (evidence.waived_runs * 2 > evidence.runs) {
+    warnings.push_back(
+        fmt::format("{} of {} runs passed only because of a waiver; remove it to see why",
+                    evidence.waived_runs, evidence.runs));
+  }
+  if (evidence.random_runs != 0 && evidence.excused_runs * 2 > evidence.runs) {
+    warnings.push_back(
+        fmt::format("disk faults left no majority in {} of {} runs, so recovery was hardly tested; "
+                    "inject fewer of them",
+                    evidence.excused_runs, evidence.runs));
+  }
+}
+
+}  // namespace
+
+Assessment assess(const Evidence& evidence) {
+  Assessment result;
+  for (const auto& [kind, message] : evidence.warnings) result.warnings.push_back(message);
+  if (evidence.runs == 0) return result;  // results that an earlier release has saved
+  if (evidence.client_runs != 0 && evidence.all_operations().answered == 0) {
+    result.inconclusive = "no client operation was answered, so there was no history to check";
+  } else if (evidence.unchecked_runs == evidence.runs) {
+    result.inconclusive = "the linearizability checker reached its limit in every run";
+  } else {
+    if (evidence.client_runs != 0) assess_answers(evidence, result.warnings);
+    assess_faults(evidence, result.warnings);
+    assess_checks(evidence, result.warnings);
+  }
+  return result;
+}
+
+Exit report_assessment(const Assessment& assessment) {
+  for (const std::string& warning : assessment.warnings) warn(warning);
+  if (assessment.inconclusive.empty()) return Exit::pass;
+  report_inconclusive(assessment.inconclusive);
+  return Exit::unfinished;
+}
+
+void write_evidence(const Evidence& evidence, trace::JsonWriter& json) {
+  json.key("evidence").begin_object().members(evidence).key("operations").begin_object();
+  for (const auto& [kind, counts] : evidence.operations) {
+    json.key(kind).begin_object().members(counts).end_object();
+  }
+  json.end_object().key("faults").begin_object();
+  for (const auto& [kind, count] : evidence.faults) json.member(kind, count);
+  json.end_object().key("warnings").begin_object();
+  for (const auto& [kind, message] : evidence.warnings) json.member(kind, message);
+  json.end_object().end_object();
+}
+
+std::string answers_by_kind(const Evidence& evidence) {
+  constexpr std::size_t kKindsShown = 4;
+  std::multimap<u64, std::string_view, std::greater<>> by_count;
+  for (const auto& [kind, counts] : evidence.operations) by_count.emplace(counts.answered, kind);
+  std::vector<std::string> shown;
+  u64 others = 0;
+  for (const auto& [count, kind] : by_count) {
+    if (shown.size() < kKindsShown && kind != "other") {
+      shown.push_back(fmt::format("{}:{}", kind, count));
+    } else {
+      others += count;
+    }
+  }
+  if (others != 0) shown.push_back(fmt::format("other:{}", others));
+  return fmt::format("{}", fmt::join(shown, ","));
+}
+
+void add_evidence(const Evidence& evidence, Summary& line) {
+  write_evidence(evidence, line.json());
+  const auto all = evidence.all_operations();
+  if (evidence.runs != 0) {
+    line.text("answered", all.answered);
+    if (all.answered != 0) {
+      line.text("by_kind", answers_by_kind(evidence)).text("in_faults", all.answered_in_faults);
+    }
+    line.text("faults", evidence.all_faults());
+  }
+  line.text_once("waived_runs", evidence.waived_runs).text_once("excused", evidence.excused_runs);
+  line.text_once("undecided", evidence.undecided_runs);
+  line.text_once("skipped_steps", evidence.skipped_steps);
+  add_caveats(line);
+}
+
+void add_caveats(Summary& line) {
+  const CommandLog* log = CurrentLog::value();
+  if (log == nullptr) return;
+  line.json().member("inconclusive", log->inconclusive).key("warnings").begin_array();
+  for (const std::string& warning : log->warnings) line.json().value(warning);
+  line.json().end_array();
+  line.text_once("warnings", log->warnings.size());
+  if (!log->inconclusive.empty()) line.text("inconclusive", true);
+}
+
+}  // namespace snowflk::host

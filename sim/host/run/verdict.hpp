@@ -1,0 +1,34 @@
+// The rules that decide whether a pass is conclusive, for all commands and the testing API.
+#pragma once
+
+#include <string>
+#include <vector>
+#include "sim/host/base/exit_codes.hpp"
+#include "sim/host/base/summary.hpp"
+#include "sim/scenario/run/evidence.hpp"
+
+namespace snowflk::host {
+
+using sim::scenario::Evidence;
+
+struct Assessment {
+  std::string inconclusive{};           // the reason if nothing was tested; otherwise empty
+  std::vector<std::string> warnings{};  // Each says what to change.
+};
+
+/// Assesses runs that have all passed.
+Assessment assess(const Evidence& evidence);
+
+/// Prints the assessment, and returns Exit::pass or Exit::unfinished.
+Exit report_assessment(const Assessment& assessment);
+
+void write_evidence(const Evidence& evidence, trace::JsonWriter& json);
+/// Adds the evidence, the reason for an inconclusive result and the command's warnings to a
+/// summary.
+void add_evidence(const Evidence& evidence, Summary& line);
+/// The part of that which needs no runs.
+void add_caveats(Summary& line);
+/// The most frequent kinds, each with its answers: "GET:120,SET:80,other:7".
+std::string answers_by_kind(const Evidence& evidence);
+
+}  // namespace snowflk::host

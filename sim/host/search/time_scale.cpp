@@ -1,0 +1,47 @@
+#include "sim/host/search/time_scale.hpp"
+
+#include "core/base/quantity.hpp"
+#include "sim/host/base/command_log.hpp"
+#include "sim/host/base/user_code.hpp"
+#include "sim/host/run/scope.hpp"
+#include "sim/journal/pack.hpp"
+
+namespace snowflk::host {
+
+sim::Scope with_time_scale(const Target& target, sim::Scope scope, Budget budget) {
+  const sim::System& system = target.system();
+  if (scope.time_scale != Duration{0} || !system.program(target.user_code)) return scope;
+  const auto measure = [&] {
+    sim::discard_stderr();
+    time_user_code();
+    return pack(system.measure_time_scale(target.user_code, scope));
+  };
+  const auto start = std::chrono::steady_clock::now();
+  const auto result = sim::run_isolated(measure, [&] {
+    return !budget || std::chrono::steady_clock::now() - start < *budget + std::chrono::seconds{3};
+  });
+  if (!result || result->status != sim::RunStatus::finished) {
+    warn(
+        "the time scale could not be measured, because the nodes crashed or were too slow; set it "
+        "with --time-scale");
+    return scope;
+  }
+  const auto measured = unpack<sim::MeasuredTimeScale>(result->text);
+  scope.time_scale = measured.scale;
+  if (measured.ignored_timer != Duration{0}) {
+    warn(
+        fmt::format("a node sets a timer of {}, which will hardly ever fire in these runs; give "
+                    "--time-scale with the longest timeout that you want to test",
+                    snowflk::print(measured.ignored_timer)));
+  }
+  return scope;
+}
+
+OrExit<Loaded> fitted_swarm(OrExit<Loaded> swarm, const sim::Scope& scope, Budget budget) {
+  if (!swarm || swarm->scenario.generator < sim::kFirstScaledGenerator) {
+    return with_scope(std::move(swarm), scope);
+  }
+  return with_scope(swarm, with_time_scale(swarm->target, scope, budget));
+}
+
+}  // namespace snowflk::host

@@ -1,0 +1,16 @@
+// Measures the time scale of a user's nodes before a search of random worlds.
+#pragma once
+
+#include "sim/host/search/driver.hpp"
+
+namespace snowflk::host {
+
+/// Returns `scope` with the measured time scale, unless it has one already. The measurement is
+/// deterministic. It is abandoned with a warning if it takes much longer than `budget`.
+sim::Scope with_time_scale(const Target& target, sim::Scope scope, Budget budget);
+
+/// with_scope() and with_time_scale() for the built-in scenario of a search. A user's file gets no
+/// measured scale, so that it keeps its meaning.
+OrExit<Loaded> fitted_swarm(OrExit<Loaded> swarm, const sim::Scope& scope, Budget budget);
+
+}  // namespace snowflk::host

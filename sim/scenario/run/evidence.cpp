@@ -1,0 +1,117 @@
+#include "sim/scenario/run/evidence.hpp"
+
+#include <algorithm>
+#include <fmt/format.h>
+#include "core/kv/service.hpp"
+#include "sim/scenario/run/run_state.hpp"
+
+namespace snowflk::sim::scenario {
+namespace {
+
+template <class Counts>
+void add_fields(const Counts& more, Counts& sum) {
+  with_fields<Counts>(
+      [&](const auto&... field) { ((sum.*field.member += more.*field.member), ...); });
+}
+
+/// The result is safe to print in a `key=value` word.
+std::string_view operation_kind(std::span<const Bytes> words) {
+  constexpr std::size_t kNameBytesMax = 40;
+  const std::string_view name = words.empty() ? "" : as_text(words[0]);
+  if (name == "SET" && words.size() == 5 && as_text(words[3]) == "IFEQ") return "CAS";
+  const auto is_plain = [](unsigned char c) {
+    return std::isalnum(c) != 0 || c == '_' || c == '.';
+  };
+  return !name.empty() && name.size() <= kNameBytesMax && std::ranges::all_of(name, is_plain)
+             ? name
+             : "other";
+}
+
+/// A recorded schedule skips the steps that do not apply, so it can pass without reaching its bug.
+void warn_if_stale(const RunState& run, Warnings& warnings) {
+  const std::vector<Step>& script = run.scenario->script;
+  if (!run.scenario->recorded || run.scenario->verdict || run.violation) return;
+  std::vector<std::size_t> skipped = run.steps_passed_over;
+  std::erase_if(skipped,
+                [&](std::size_t at) { return at >= script.size() || script[at].optional; });
+  if (skipped.empty()) return;
+  warnings["stale_schedule"] = fmt::format(
+      "{} of the {} recorded steps no longer apply and were skipped, the first in line {}, so this "
+      "schedule may have tested nothing. Search again for its failure; if a fix explains the "
+      "skipped steps, give them \"optional\": true",
+      skipped.size(), script.size(), script[skipped[0]].line);
+}
+
+}  // namespace
+
+void Evidence::add(const Evidence& other) {
+  add_fields(other, *this);
+  for (const auto& [kind, counts] : other.operations) add_fields(counts, operations[kind]);
+  for (const auto& [kind, count] : other.faults) faults[kind] += count;
+  warnings.insert(other.warnings.begin(), other.warnings.end());
+}
+
+OperationCounts Evidence::all_operations() const {
+  OperationCounts sum;
+  for (const auto& [kind, counts] : operations) add_fields(counts, sum);
+  return sum;
+}
+
+u64 Evidence::all_faults() const {
+  u64 sum = 0;
+  for (const auto& [kind, count] : faults) sum += count;
+  return sum;
+}
+
+std::map<std::string, OperationCounts> count_operations(const History& history, u64 faults_end) {
+  std::map<std::string, OperationCounts> kinds;
+  std::vector<std::string_view> texts;
+  std::vector<Bytes> words;
+  for (const Operation& operation : history.operations()) {
+    history.words(operation, texts);
+    words.clear();
+    for (const std::string_view text : texts) words.push_back(as_bytes(text));
+    OperationCounts& counts = kinds[std::string{operation_kind(kv::without_session(words))}];
+    if (operation.invoked_event < faults_end) counts.sent_in_faults += 1;
+    if (operation.outcome != Outcome::ok) continue;
+    counts.answered += 1;
+    if (operation.returned_event < faults_end) counts.answered_in_faults += 1;
+  }
+  return kinds;
+}
+
+Evidence evidence_of(RunState& run) {
+  const Scenario& scenario = *run.scenario;
+  const WorldOptions& options = run.world.options();
+  const auto count = [](bool holds) -> u64 { return holds ? 1 : 0; };
+  const bool plans_crashes =
+      options.faults.process_crash_every + options.faults.machine_crash_every != Duration{0};
+  const u64 crashes = run.fired[fired_place(FaultClass::process_crash)] +
+                      run.fired[fired_place(FaultClass::machine_crash)];
+  const bool has_clients = options.workload.clients != 0 && options.workload.operations != 0;
+  const auto skip_reason = run.checks->checked().skip_reason_at(Property{"linearizability"}.index);
+  Evidence evidence{.runs = 1,
+                    .random_runs = count(scenario.swarm && scenario.script.empty()),
+                    .client_runs = count(has_clients && !scenario.verdict),
+                    .crash_planned_runs = count(plans_crashes),
+                    .crash_runs = count(plans_crashes && crashes != 0),
+                    .waived_runs = count(!run.checks->waived().empty()),
+                    .excused_runs = count(!run.violation && !run.excuse.empty()),
+                    .undecided_runs = count(!run.violation && run.checks->search_was_cut()),
+                    .unchecked_runs = count(skip_reason == SkipReason::search_limit),
+                    .elections_won = run.tally.count(raft::BecameLeader::kName),
+                    .skipped_steps = run.steps_passed_over.size(),
+                    .operations = count_operations(run.world.history(), run.history_at_healing),
+                    .warnings = run.checks->warnings()};
+  for (std::size_t at = 0; at < kFiredCount; ++at) {
+    if (run.fired[at] != 0) evidence.faults.emplace(fired_name(at), run.fired[at]);
+  }
+  if (run.scripted_faults != 0) evidence.faults["scripted"] = run.scripted_faults;
+  for (auto& [kind, message] : evidence.warnings) {
+    message += fmt::format(" (seed {})", options.seed);
+  }
+  warn_if_stale(run, evidence.warnings);
+  return evidence;
+}
+
+}  // namespace snowflk::sim::scenario

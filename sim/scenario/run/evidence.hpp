@@ -1,0 +1,65 @@
+// What runs have exercised, and whether that is enough for a pass to mean something.
+//
+// Checkers can only reject what a system does. A store that refuses every request is linearizable,
+// so every verdict is reported together with this evidence.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+#include "core/base/describe.hpp"
+#include "sim/base/history.hpp"
+#include "sim/check/checks.hpp"
+
+namespace snowflk::sim::scenario {
+
+/// "In faults" means before the faults stopped.
+struct OperationCounts {
+  u64 answered = 0;
+  u64 sent_in_faults = 0;
+  u64 answered_in_faults = 0;
+  static constexpr std::string_view kName = "operations";
+  SNOWFLK_FIELDS(OperationCounts, answered, sent_in_faults, answered_in_faults);
+  SNOWFLK_STATE(answered, sent_in_faults, answered_in_faults);
+  friend bool operator==(const OperationCounts&, const OperationCounts&) = default;
+};
+
+/// Of one run, or the sum of many.
+struct Evidence {
+  u64 runs = 0;
+  u64 random_runs = 0;         // drawn by the generator, without a script
+  u64 client_runs = 0;         // with a workload whose answers are checked
+  u64 crash_planned_runs = 0;  // with random crashes enabled
+  u64 crash_runs = 0;          // those of them in which a node crashed
+  u64 waived_runs = 0;         // violated a waived property
+  u64 excused_runs = 0;        // provably could not converge
+  u64 undecided_runs = 0;      // The search for a linearization reached its limit.
+  u64 unchecked_runs = 0;      // undecided, and no log could check the history instead
+  u64 elections_won = 0;
+  u64 skipped_steps = 0;
+  std::map<std::string, OperationCounts> operations{};  // by command name
+  std::map<std::string, u64> faults{};                  // by fired_name()
+  Warnings warnings{};                                  // about single runs
+
+  void add(const Evidence& other);
+  [[nodiscard]] OperationCounts all_operations() const;
+  [[nodiscard]] u64 all_faults() const;
+
+  static constexpr std::string_view kName = "evidence";
+  SNOWFLK_FIELDS(Evidence, runs, random_runs, client_runs, crash_planned_runs, crash_runs,
+                 waived_runs, excused_runs, undecided_runs, unchecked_runs, elections_won,
+                 skipped_steps);
+  SNOWFLK_STATE(runs, random_runs, client_runs, crash_planned_runs, crash_runs, waived_runs,
+                excused_runs, undecided_runs, unchecked_runs, elections_won, skipped_steps,
+                operations, faults, warnings);
+  friend bool operator==(const Evidence&, const Evidence&) = default;
+};
+
+/// `faults_end` is the number of history events before the faults stopped.
+std::map<std::string, OperationCounts> count_operations(const History& history, u64 faults_end);
+
+struct RunState;
+/// REQUIRES: the run has finished.
+Evidence evidence_of(RunState& run);
+
+}  // namespace snowflk::sim::scenario

@@ -1,0 +1,37 @@
+// The fault model that a user's store or Raft declares (stores::Survives), and what it allows.
+#pragma once
+
+#include "sim/base/options.hpp"
+#include "snowflk/store_node.hpp"
+
+namespace snowflk::sim {
+
+/// A Raft that declares none gets every fault that light nodes support.
+inline bool has_fault_model(const AnyProtocol& code) {
+  return code.store != nullptr || code.survives != nullptr;
+}
+stores::Survives fault_model_of(const AnyProtocol& code);
+inline stores::Survives fault_model_of(const WorldOptions& options) {
+  return fault_model_of(*options.user_code);
+}
+
+inline bool bounds_recovery(const stores::Survives& survives) {
+  return survives.served_within != stores::Survives{}.served_within;
+}
+
+u32 down_max(const stores::Survives& survives, u32 nodes);
+u32 down_for_good_max(const stores::Survives& survives, u32 nodes);
+inline bool bounds_delay(const stores::Survives& survives) { return survives.delay.count() != 0; }
+inline bool may_pause(const stores::Survives& survives) {
+  return survives.pauses && !bounds_delay(survives);
+}
+/// Whether a fault of this class can be within the claims.
+bool is_claimed(FaultClass kind, const stores::Survives& survives, u32 nodes);
+
+/// What is wrong with the claims, as a message.
+std::optional<std::string> invalid(const stores::Survives& survives);
+
+/// Removes from a drawn world the faults that are outside the fault model.
+void remove_excluded_faults(const stores::Survives& survives, WorldOptions& options);
+
+}  // namespace snowflk::sim

@@ -1,0 +1,140 @@
+#include "sim/systems/user/time_scale.hpp"
+
+#include <algorithm>
+#include <set>
+#include "sim/base/user/user_frame.hpp"
+#include "sim/scenario/run/run_state.hpp"
+#include "sim/systems/user/user_node.hpp"
+
+namespace snowflk::sim {
+namespace {
+
+constexpr u64 kEventsUntilServedMax = 20'000;
+constexpr u64 kEventsWhileCutMax = 2'000;
+/// Worlds of the default scale have faults that outlast such a timeout.
+constexpr Duration kUnscaledTimeoutMax = milliseconds(500);
+
+class Calibration final : private scenario::Watcher {
+ public:
+  Calibration(const scenario::Scenario& empty, const WorldOptions& options)
+      : run_(empty, options, this) {}
+
+  MeasuredTimeScale measure() {
+    probe(kEventsUntilServedMax, true);
+    Duration longest = is_served() ? elapsed() : Duration{0};
+    const std::set<Duration> timers = timers_;
+
+    began_ = run_.world.now();
+    last_novelty_ = Duration{0};
+    if (run_.world.system().may_lose_messages(run_.world.options())) {
+      for (const NodeId node : run_.world.nodes()) run_.controls().isolate(node);
+    }
+    probe(kEventsWhileCutMax, false);
+    longest = std::max(longest, last_novelty_);
+
+    MeasuredTimeScale measured;
+    for (const Duration timer : timers) {
+      if (timer <= std::max(longest, elapsed())) {
+        longest = std::max(longest, timer);
+      } else if (timer > std::max(longest, kUnscaledTimeoutMax) * 4 && !run_.violation) {
+        measured.ignored_timer = timer;
+      }
+    }
+    constexpr Duration kGrain = milliseconds(100);
+    const Duration rounded = kGrain * (longest.value / kGrain.value);
+    if (rounded > kUnscaledTimeoutMax) measured.scale = std::min(rounded, kTimeScaleMax);
+    return measured;
+  }
+
+ private:
+  [[nodiscard]] Duration elapsed() const { return run_.world.now() - began_; }
+  [[nodiscard]] bool has_clients() const {
+    return run_.world.options().scope.stage != Stage::elections;
+  }
+  [[nodiscard]] bool is_served() const {
+    return has_clients() ? has_answer_ : !run_.world.leader().nobody();
+  }
+
+  /// Sends a write to every node at growing intervals.
+  void probe(u64 events, bool until_served) {
+    const u64 last_event = run_.world.counters().events + events;
+    const auto is_over = [&] {
+      return run_.violation || run_.world.counters().events >= last_event ||
+             (until_served && is_served());
+    };
+    while (!is_over() && elapsed() < kTimeScaleMax) {
+      const VirtualTime next = run_.world.now() + std::max(milliseconds(20), elapsed() / 4);
+      while (!is_over() && run_.advance(next)) {
+      }
+      for (const NodeId node : run_.world.nodes()) {
+        if (!is_over() && has_clients()) write_to(node);
+      }
+    }
+  }
+
+  void write_to(NodeId node) {
+    const std::string value = std::to_string(writes_.size());
+    const std::array<std::string_view, 3> words{"SET", "k0", value};
+    writes_.emplace_back(node, run_.controls().propose(node, words, kTimeScaleMax));
+  }
+
+  void event(const World& world, const StepRecord& record) override {
+    const auto observe = [&](NodeId node, std::string_view action) {
+      if (seen_.emplace(node, action).second) last_novelty_ = elapsed();
+    };
+    for (const auto& [node, write] : writes_) {
+      if (world.history().operation(write).outcome != Outcome::ok) continue;
+      has_answer_ = true;
+      observe(node, "reply");
+    }
+    if (!record.stepped) return;
+    for (const node::Send& send : record.effects->sends) {
+      observe(record.node, frame_name(send.frame));
+    }
+    timers_.insert(world.host(record.node).node->as<UserNode>().longest_timer());
+  }
+
+  scenario::RunState run_;
+  VirtualTime began_;  // of the current phase
+  std::vector<std::pair<NodeId, OperationId>> writes_;
+  std::set<std::pair<NodeId, std::string>> seen_;  // the kinds of messages that each node has sent
+  std::set<Duration> timers_;
+  Duration last_novelty_;  // when `seen_` last grew
+  bool has_answer_ = false;
+};
+
+}  // namespace
+
+MeasuredTimeScale calibrate(const AnyProtocol& code, const Scope& scope) {
+  scenario::Scenario empty;
+  empty.user_code = &code;
+  empty.scope = scope;
+  empty.nodes = std::clamp(empty.nodes, scope.nodes_min, scope.nodes_max);
+  empty.checked = false;
+  return Calibration{empty, scenario::run_options(empty, 1)}.measure();
+}
+
+// A system may have short timeouts besides its longest. So a quarter of the worlds are not scaled,
+// and another quarter keep their latencies.
+void scale_world(i64 latency_factor_max, WorldOptions& options) {
+  const Scope& scope = options.scope;
+  const u64 quarter = mix64(options.seed) >> 62;
+  if (quarter == 0) return;
+  const auto scale = [&]<class Member>(std::string_view /*name*/, Member& member) {
+    if constexpr (std::is_same_v<Member, Duration>) {
+      if (member != Duration{0}) member = std::max(scope.scaled(member), milliseconds(1));
+    }
+  };
+  scale("", options.chaos);
+  for_each_field(options.faults, scale);
+  for_each_field(options.workload, scale);
+  if (quarter == 1) return;
+  constexpr Duration kLatencyMax = seconds(10);  // the limit of invalid()
+  NetworkOptions& network = options.network;
+  for (Duration* latency : {&network.delay_min, &network.delay_mean, &network.straggler_delay,
+                            &network.late_answer_delay, &options.disk.sync_mean}) {
+    *latency = std::min({scope.scaled(*latency), *latency * latency_factor_max, kLatencyMax});
+  }
+}
+
+}  // namespace snowflk::sim

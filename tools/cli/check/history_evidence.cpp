@@ -1,0 +1,53 @@
+#include "tools/cli/check/history_evidence.hpp"
+
+#include <algorithm>
+#include <fmt/format.h>
+#include "sim/history/linear_problem.hpp"
+#include "sim/history/sessions.hpp"
+
+namespace snowflk::host::cli {
+namespace {
+
+/// Whether some reply depends on a write that was acknowledged before its request was sent. Without
+/// one, a store that loses every write passes.
+bool observes_a_write(const sim::LinearProblem& problem) {
+  std::vector<u64> first_write(problem.key_count, sim::kNoEvent);  // when it returned, by key
+  for (const sim::LinearOperation& operation : problem.operations) {
+    if (operation.part != sim::Part::required) continue;
+    const bool observes =
+        !operation.any_reply && !operation.plain_set && operation.command.words[0] != "MSET";
+    for (std::size_t key = 0; key < operation.command.key_count(); ++key) {
+      u64& written = first_write[problem.cell(operation, key)];
+      if (observes && written < operation.invoked) return true;
+      if (!operation.never_writes) written = std::min(written, operation.returned);
+    }
+  }
+  return false;
+}
+
+}  // namespace
+
+Assessment assess_history(const sim::History& history) {
+  const auto merged = sim::merge_calls(history);
+  const sim::LinearProblem problem = make_linear_problem(merged ? merged->history : history);
+  const auto answered =
+      std::ranges::count(problem.operations, sim::Part::required, &sim::LinearOperation::part);
+  if (answered == 0) {
+    return {.inconclusive = "the history has no successful operation that can be checked"};
+  }
+  Assessment result;
+  if (answered * 10 < std::ssize(history.operations())) {
+    result.warnings.push_back(
+        fmt::format("only {} of {} operations succeeded and could be checked; record a history "
+                    "with fewer errors and timeouts",
+                    answered, history.operations().size()));
+  }
+  if (!observes_a_write(problem)) {
+    result.warnings.emplace_back(
+        "no key is read after a write to it has completed, so neither a lost write nor a stale "
+        "read could show; add such reads");
+  }
+  return result;
+}
+
+}  // namespace snowflk::host::cli
