@@ -6,6 +6,7 @@
 #include <stdexcept>
 
 #include "sim/host/base/scratch_directory.hpp"
+#include "sim/host/testing/child_call.hpp"
 #include "snowflk/testing.hpp"
 #include "tests/catch.hpp"
 
@@ -128,6 +129,86 @@ TEST_CASE("a property sees the role and the log of a user's Raft") {
   });
   CHECK(seen.property == "your_property");
   CHECK_THAT(seen.sentence, Catch::Contains("SET "));
+}
+
+/// Its timer depends on the proposals that all objects have got since the run began.
+struct SoloWithStaticState : Solo {
+  static inline int proposals = 0;
+
+  SoloWithStaticState(Host& host, const protocol::Stored& stored) : Solo(host, stored) {
+    if (stored.term == 0) proposals = 0;
+  }
+  void on_proposal(Host& host, std::string_view command) {
+    Solo::on_proposal(host, command);
+    host.wake_at(host.now() + std::chrono::hours{1} + std::chrono::milliseconds{++proposals});
+  }
+};
+
+TEST_CASE("static state in a class gets a warning, which a strict test does not accept") {
+  const host::StderrCapture errors;
+  SimOptions options{.seeds = {1, 20},
+                     .scenario = R"({"story": "A restart.", "nodes": 1,
+    "workload": {"operations": 600}, "duration": "4s",
+    "script": [{"run": "500ms"}, {"crash": 1}, {"restart": 1}, {"run": "3s"}]})",
+                     .shrink_runs = 0};
+  const SimResult lenient = simulate<SoloWithStaticState>(options);
+  INFO(lenient);
+  CHECK(lenient.verdict == "pass");
+  REQUIRE(lenient.warnings.size() == 1);
+  CHECK_THAT(lenient.warnings[0], Catch::Contains("global variables"));
+  CHECK_THAT(errors.last_lines(), Catch::Contains("global variables"));
+  options.strict = true;
+  const SimResult strict = simulate<SoloWithStaticState>(options);
+  CHECK(strict.verdict == "inconclusive");
+  CHECK(strict.sentence == lenient.warnings[0]);
+  CHECK(simulate<Solo>(options).verdict == "pass");
+}
+
+struct SlowSolo : Solo {
+  SlowSolo(Host& host, const protocol::Stored& stored) : Solo(host, stored) {
+    host.wake_at(host.now() + std::chrono::seconds{5});
+  }
+};
+
+TEST_CASE("the scenario of a failure has the time scale that was measured or given") {
+  const auto failure_with = [](int ms) {
+    return simulate<SlowSolo>({.shrink_runs = 0, .time_scale = std::chrono::milliseconds{ms}});
+  };
+  CHECK_THAT(failure_with(0).scenario, Catch::Contains("time_scale"));
+  CHECK_THAT(failure_with(7000).scenario, Catch::Contains(R"("7s")"));
+  CHECK(failure_with(9).verdict == "mistake");
+  CHECK(failure_with(-1).verdict == "mistake");
+}
+
+struct AmnesicSolo : Solo {
+  AmnesicSolo(Host& host, const protocol::Stored& /*stored*/) : Solo(host, protocol::Stored{}) {}
+};
+struct ShelteredSolo : AmnesicSolo {
+  using AmnesicSolo::AmnesicSolo;
+  static constexpr protocol::Survives survives{.down = 0};  // NOLINT(readability-identifier-naming)
+};
+
+TEST_CASE("random worlds stay within the fault model of a Raft class") {
+  const SimOptions options{.seeds = {1, 10},
+                           .scenario = R"({"story": "One server.", "swarm": true, "nodes_max": 1})",
+                           .shrink_runs = 0};
+  CHECK(simulate<AmnesicSolo>(options).verdict == "safety");
+  CHECK(simulate<ShelteredSolo>(options).verdict == "pass");
+}
+
+struct OptimisticSolo : Solo {
+  using Solo::Solo;
+  [[nodiscard]] protocol::Progress progress(std::uint32_t /*follower*/) const {
+    return {.next_index = log.size() + 2};
+  }
+};
+
+TEST_CASE("the progress that a Raft class reports is checked") {
+  const SimResult found = simulate<OptimisticSolo>(
+      {.scenario = R"({"story": "No votes.", "waive": ["elected_by_majority"]})",
+       .shrink_runs = 0});
+  CHECK(found.property == "replication_progress");
+  CHECK_THAT(found.sentence, Catch::Contains("next index 2 and match index 0"));
 }
 
 }  // namespace

@@ -4,8 +4,10 @@
 #include <filesystem>
 #include <sstream>
 
+#include "sim/base/releases.hpp"
 #include "sim/host/base/scratch_directory.hpp"
 #include "sim/host/testing/child_call.hpp"
+#include "sim/scenario/run/run.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "snowflk/map.hpp"
 #include "tests/catch.hpp"
@@ -67,6 +69,33 @@ TEST_CASE("a sound type passes, and so does a map") {
   REQUIRE(result);
   CHECK(result.worlds == 4);
   CHECK(simulate<Map<std::string, int>>({.scenario = kSmallWorld, .jobs = 2}).worlds == 100);
+}
+
+TEST_CASE("a pass has evidence, and runs without an answer are inconclusive") {
+  const SimResult passed =
+      simulate<SoundDepot>({.seeds = {1, 4}, .scenario = kSmallWorld, .strict = true});
+  CHECK(passed.verdict == "pass");
+  CHECK(passed.warnings.empty());
+  CHECK_THAT(passed.evidence, Contains("answered=") && Contains("by_kind="));
+  const SimResult unanswered = simulate<SoundDepot>({.seeds = {1, 2}, .scenario = R"({
+    "story": "Too short.", "duration": "50ms", "heal": false, "workload": {"clients": 2}})"});
+  CHECK_FALSE(unanswered);
+  CHECK(unanswered.verdict == "inconclusive");
+  CHECK_THAT(unanswered.sentence, Contains("no client operation was answered"));
+}
+
+TEST_CASE("choose_current_world pins the current release, and choose_world keeps its own") {
+  const auto release_in = [](const SimWorld& world) {
+    return sim::release_of(
+        sim::scenario::run_options(sim::scenario::parse(world.scenario).value(), 1).node);
+  };
+  for (const bool largest : {false, true}) {
+    const auto choose = [&](u64 low, u64 high) { return largest ? high : low; };
+    const SimWorld world = choose_current_world(1, choose);
+    CHECK(release_in(world) == sim::kCurrentRelease);
+    CHECK_THAT(world.scenario, !Contains(R"("current")"));
+    CHECK(release_in(choose_world(1, choose)) < "0.3");
+  }
 }
 
 TEST_CASE("an assertion in check() is a result and shrinks, and nothing is printed") {

@@ -28,7 +28,8 @@ TEST_CASE("sim check prints each kind of warning once") {
   const Scratch scratch;
   scratch.file("h", "\n0 :invoke :write\n1 :invoke :write\n2 :invoke :write\n");
   CHECK(snowflk(scratch, "sim check h").err ==
-        "snowflk: warning: h:2: this write has no value, so nil is assumed; 2 more like this\n");
+        "snowflk: warning: h:2: this write has no value, so nil is assumed; 2 more like this\n"
+        "snowflk: inconclusive: the history has no successful operation that can be checked\n");
 }
 
 }  // namespace snowflk::testing

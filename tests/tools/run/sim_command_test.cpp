@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/base/random.hpp"
 #include "tests/tools/command.hpp"
 
 namespace snowflk::testing {
@@ -165,7 +166,7 @@ TEST_CASE("sim check says how many lines of a log it has skipped") {
   const Scratch scratch;
   scratch.file("j.log", "INFO jepsen.util - 0 :invoke :read nil\nINFO jepsen.core - Done\nBye\n");
   const Ran ran = snowflk(scratch, "sim check j.log");
-  CHECK(ran.exit == 0);
+  CHECK(ran.exit == 8);  // Its only operation has no reply.
   CHECK(contains(ran.err, "j.log:2: this line holds no event of a client; skipped lines: 2"));
 }
 
@@ -449,7 +450,8 @@ TEST_CASE("the command that repeats a swarm's seed has its mode and generator") 
   const Scratch scratch;
   const Ran lite = snowflk(scratch, "sim swarm --mode lite --seeds 3 --json");
   CHECK(contains(lite.out, R"("mode":"lite")"));
-  CHECK(contains(lite.out, R"("repro":"snowflk sim swarm --seeds 3..3 --mode lite")"));
+  CHECK(contains(lite.out, R"("repro":"snowflk sim swarm --seeds 3..3 --mode lite --generator )" +
+                               std::to_string(sim::kGeneratorVersion) + '"'));
   const Ran first = snowflk(scratch, "sim swarm --generator 1 --seeds 3 --json");
   CHECK(contains(first.out, R"("generator":1)"));
   CHECK(contains(first.out, R"("repro":"snowflk sim swarm --seeds 3..3 --generator 1")"));

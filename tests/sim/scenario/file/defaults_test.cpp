@@ -91,8 +91,8 @@ TEST_CASE("a form that this build does not know is refused before the other keys
   CHECK(remark_on(R"("form": "2")").starts_with("refused:1: $.form: expected an integer"));
 }
 
-TEST_CASE("a file without a form is told of form 2 if it needs a newer release") {
-  const std::string advice = R"(without "form": 2, the nodes run snowflk 0.1)";
+TEST_CASE("a file without a form gets advice if it needs a newer release") {
+  const std::string advice = R"(without "release": "current", the nodes run snowflk 0.1)";
   CHECK(remark_on(kExpiringKey) == "noted:2: $.script[1]: this needs a newer release: " + advice);
   for (const std::string members :
        {R"("script": [{"transfer": 2}])", R"("workload": {"session": "50%"})",
@@ -101,6 +101,7 @@ TEST_CASE("a file without a form is told of form 2 if it needs a newer release")
     CAPTURE(members);
     CHECK(remark_on(members).ends_with(advice));
     CHECK(remark_on(R"("form": 2, )" + members).empty());
+    CHECK(remark_on(R"("release": "current", )" + members).empty());
     CHECK_FALSE(remark_on(R"("form": 1, )" + members).ends_with(advice));
   }
   CHECK(remark_on(R"("node": {"release": "0.1"}, )" + kExpiringKey).empty());
