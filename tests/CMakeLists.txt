@@ -344,10 +344,19 @@ endif()
 foreach(scenario IN LISTS scenarios)
   file(RELATIVE_PATH name ${PROJECT_SOURCE_DIR} ${scenario})
   string(REGEX REPLACE "\\.json$" "" name ${name})
-  snowflk_test(NAME ${name} COMMAND snowflk sim run ${scenario} --seeds ${scenario_seeds})
+  # A saved failure reaches its bug only with its own seed. Other seeds may skip recorded steps.
+  file(STRINGS ${scenario} own_seed REGEX "^  \"seed\":")
+  set(strict --strict)
+  if(own_seed)
+    snowflk_test(NAME ${name}/own_seed COMMAND snowflk sim run ${scenario} --quiet --strict)
+    set(strict)
+  endif()
+  snowflk_test(NAME ${name} COMMAND snowflk sim run ${scenario} --seeds ${scenario_seeds} ${strict})
   snowflk_test(NAME ${name}/long LONG scenarios
     COMMAND snowflk sim run ${scenario} --seeds 1..1000)
 endforeach()
+snowflk_test(NAME scenarios/current_release COMMAND /usr/bin/python3 -B
+  ${CMAKE_CURRENT_SOURCE_DIR}/sim/current_release.py $<TARGET_FILE:snowflk> 1..2)
 snowflk_test(NAME swarm COMMAND snowflk sim swarm --seeds ${swarm_seeds} --jobs 2)
 # Each class of faults has hit each phase of the protocol that it can hit. The rarest pairs come
 # about once in 15,000 seeds.

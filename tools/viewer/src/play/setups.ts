@@ -46,7 +46,7 @@ export function programOf(code: string): string {
 function headOf(code: string) {
   const program = programOf(code);
   const story = `A run of the playground. To repeat it: ${program} sim run FILE`;
-  return { form: 2, story, ...(isExample(code) ? { program } : {}) };
+  return { form: 2, story, ...(isExample(code) ? { program } : { release: 'current' }) };
 }
 
 /** The simulator explains what is wrong with a text that is no JSON. */
@@ -79,7 +79,6 @@ export function codeIn(text: string): string {
 /** A cluster that has just elected its first leader. */
 export function cluster(code: string, nodes: number, seed: number): Scenario {
   const whole = {
-    release: '0.3',
     segment_bytes: 1 << 18,
     founders: nodes,
     leases: code === 'leases',
