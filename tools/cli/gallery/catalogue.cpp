@@ -30,7 +30,7 @@ constexpr Lesson kCourse[] = {
     {"all_or_nothing", "A transaction", {.note = 7, .logs = true}},
     {"lock", "A lock that expires", {.note = 5, .ring = true, .logs = true}},
     {"snapshot", "Snapshots", {.note = 4, .logs = true}},
-    {"change_of_members", "A change of members", {.note = 4, .ring = true, .logs = true}},
+    {"change_of_members", "A membership change", {.note = 4, .ring = true, .logs = true}},
     {"torn_tail", "A torn write", {.note = 2, .ring = true, .logs = true}},
     {"repair_from_peers", "A repair", {.note = 6, .ring = true, .logs = true}}};
 

@@ -19,7 +19,7 @@ const course = [
   'A transaction',
   'A lock that expires',
   'Snapshots',
-  'A change of members',
+  'A membership change',
   'A torn write',
   'A repair',
   'A quorum register',
