@@ -12,6 +12,7 @@ class Node:
     """One server, from its start to its crash. Times are microseconds; indexes begin at 1."""
 
     messages = ["request_vote", "request_vote_reply", "append_entries", "append_entries_reply"]
+    survives: dict[str, object] = {}  # the fault model, such as {"reordering": False}
 
     def __init__(self, start: dict[str, Any]) -> None:
         self.id: int = start["id"]
@@ -33,6 +34,10 @@ class Node:
     def on_message(self, sender: int, name: str, body: Any) -> None: ...
     def on_proposal(self, command: str) -> None: ...
     def on_written(self, number: int) -> None: ...
+
+    def replication_progress(self) -> list[tuple[int, int, int]]:
+        """Override this to have a leader's (follower, next index, match index) rows checked."""
+        return []
 
     def call(self, *call: object) -> None:
         self._calls.append(json.dumps(call))
@@ -58,6 +63,8 @@ class Node:
         getattr(self, "on_" + given["type"])(*[given[key] for key in fields if key in given])
         state = dict(step=given["step"], role=self.role, term=self.term, vote=self.vote)
         state.update(commit=self.commit, leader=self.leader)
+        if self.role == "leader" and (progress := self.replication_progress()):
+            state["progress"] = progress
         if self.log != self._shown:
             kept = len(self._shown) if self.log[: len(self._shown)] == self._shown else 0
             state["log"] = [kept + 1, self.log[kept:]]
@@ -67,7 +74,8 @@ class Node:
 
 def serve(kind: type[Node]) -> None:
     out, sys.stdout = sys.stdout, sys.stderr  # So print() appears in the story.
-    print(json.dumps({"protocol": 1, "messages": kind.messages}), file=out, flush=True)
+    optional = {"survives": kind.survives} if kind.survives else {}
+    print(json.dumps({"protocol": 1, "messages": kind.messages, **optional}), file=out, flush=True)
     nodes: dict[int, Node] = {}
     for line in sys.stdin:
         given = json.loads(line)

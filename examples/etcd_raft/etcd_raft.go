@@ -9,6 +9,7 @@ import (
 
 	"go.etcd.io/etcd/raft"
 	pb "go.etcd.io/etcd/raft/raftpb"
+	"go.etcd.io/etcd/raft/tracker"
 )
 
 const ticksPerHeartbeat = 2
@@ -95,6 +96,13 @@ func (s *server) step(in Input) {
 	for s.raw.HasReady() {
 		s.perform(s.raw.Ready())
 	}
+	s.ReplicationProgress = nil
+	s.raw.WithProgress(func(id uint64, _ raft.ProgressType, p tracker.Progress) {
+		if s.Role == "leader" && int(id) != s.ID {
+			row := [3]int{int(id), int(p.Next), int(p.Match)}
+			s.ReplicationProgress = append(s.ReplicationProgress, row)
+		}
+	})
 }
 
 func (s *server) perform(ready raft.Ready) {

@@ -96,6 +96,11 @@ impl MyRaft {
 }
 
 impl Raft for MyRaft {
+    fn replication_progress(&self, n: &Node) -> Vec<(usize, usize, usize)> {
+        let row = |id: usize| (id, self.next[id], self.matched[id]);
+        peers(n).into_iter().map(row).collect()
+    }
+
     fn on_start(&mut self, n: &mut Node) {
         n.wake_in(n.election_timeout);
     }

@@ -35,6 +35,8 @@ type Node struct {
 	input                      Input
 	calls                      []json.RawMessage
 	step                       func(Input)
+	// Optional: a leader's {follower, next index, match index} rows, which are then checked.
+	ReplicationProgress [][3]int
 }
 
 func must(err error) {
@@ -59,10 +61,15 @@ func (n *Node) ElectionTimeout() int {
 }
 
 // Serve calls newRaft at each start. The function that it returns gets all inputs of that node.
-func Serve(messages []string, newRaft func(*Node) func(Input)) {
+// A fault model may follow, such as map[string]any{"reordering": false}.
+func Serve(messages []string, newRaft func(*Node) func(Input), survives ...map[string]any) {
 	in, out := json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)
 	os.Stdout = os.Stderr // So fmt.Println appears in the story.
-	must(out.Encode(map[string]any{"protocol": 1, "messages": messages}))
+	greeting := map[string]any{"protocol": 1, "messages": messages}
+	if len(survives) > 0 {
+		greeting["survives"] = survives[0]
+	}
+	must(out.Encode(greeting))
 	nodes := map[int]*Node{}
 	for line := (json.RawMessage{}); in.Decode(&line) == nil; {
 		var input Input
@@ -82,8 +89,12 @@ func Serve(messages []string, newRaft func(*Node) func(Input)) {
 		for kept < len(n.Log) && kept < len(n.shown) && n.Log[kept] == n.shown[kept] {
 			kept++
 		}
-		must(out.Encode(map[string]any{"step": input.Step, "do": n.calls, "role": n.Role, "term": n.Term,
-			"vote": n.Vote, "commit": n.Commit, "leader": n.Leader, "log": []any{kept + 1, n.Log[kept:]}}))
+		answer := map[string]any{"step": input.Step, "do": n.calls, "role": n.Role, "term": n.Term,
+			"vote": n.Vote, "commit": n.Commit, "leader": n.Leader, "log": []any{kept + 1, n.Log[kept:]}}
+		if len(n.ReplicationProgress) > 0 {
+			answer["progress"] = n.ReplicationProgress
+		}
+		must(out.Encode(answer))
 		n.shown, n.calls = append(n.shown[:kept], n.Log[kept:]...), n.calls[:0]
 	}
 }

@@ -27,11 +27,17 @@ pub struct Node {
 }
 
 pub trait Raft: Default {
+    /// The fault model as JSON, such as `r#"{"reordering": false}"#`.
+    const SURVIVES: &'static str = "{}";
     fn on_start(&mut self, n: &mut Node);
     fn on_timeout(&mut self, n: &mut Node);
     fn on_message(&mut self, n: &mut Node, from: usize, name: &str, body: &Value);
     fn on_proposal(&mut self, n: &mut Node, command: &str);
     fn on_written(&mut self, _n: &mut Node, _number: usize) {}
+    /// Override this to have a leader's (follower, next index, match index) rows checked.
+    fn replication_progress(&self, _n: &Node) -> Vec<(usize, usize, usize)> {
+        Vec::new()
+    }
 }
 
 impl Node {
@@ -51,7 +57,9 @@ impl Node {
 }
 
 pub fn serve<R: Raft>(messages: &[&str]) {
-    println!("{}", json!({"protocol": 1, "messages": messages}));
+    let survives: Value = serde_json::from_str(R::SURVIVES).expect("SURVIVES must be JSON");
+    let greeting = json!({"protocol": 1, "messages": messages, "survives": survives});
+    println!("{greeting}");
     let mut nodes: HashMap<usize, (R, Node)> = HashMap::new();
     for line in std::io::stdin().lines() {
         let input: Value = serde_json::from_str(&line.unwrap()).unwrap();
@@ -80,9 +88,12 @@ pub fn serve<R: Raft>(messages: &[&str]) {
         let pairs = n.log.iter().zip(&n.shown);
         let kept = pairs.take_while(|(now, before)| now == before).count();
         n.shown.splice(kept.., n.log[kept..].iter().cloned());
-        let answer = json!({"step": input["step"], "do": std::mem::take(&mut n.calls),
+        let mut answer = json!({"step": input["step"], "do": std::mem::take(&mut n.calls),
             "role": n.role, "term": n.term, "vote": n.vote, "commit": n.commit, "leader": n.leader,
             "log": [kept + 1, n.log[kept..]]});
+        if n.role == "leader" {
+            answer["progress"] = json!(raft.replication_progress(n));
+        }
         println!("{answer}");
     }
 }
