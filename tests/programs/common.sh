@@ -52,3 +52,19 @@ starts_store() (  # starts_store LANGUAGE: the commands of its README find a wro
   cd "$1_store"
   exits 5 eval "$(sed -n 's/^    //p' README.md)"
 )
+
+# run_table FILTER: evaluates each row of descriptor 3 that contains FILTER, in a new directory with
+# a copy of the files that exist by now.
+run_table() {
+  local row inputs=("$work"/*)
+  while read -r -u 3 row; do
+    [[ -n $row && $row == *"$1"* ]] || continue
+    echo "$row"
+    (cd "$(mktemp -d -p "$work")"; cp -r "${inputs[@]}" .; eval "$row" >/dev/null)
+  done
+}
+json_holds() {  # json_holds EXPRESSION: in Python, with the members of the last object in `out`
+  grep '^{' out | tail -n 1 |
+    python3 -c 'import json, sys; assert eval(sys.argv[1], json.load(sys.stdin))' "($1)" ||
+    fail "this does not hold: $1"
+}

@@ -1,13 +1,12 @@
 #!/usr/bin/env bash
 # The rules that all commands share. Each row of the table at the end applies one rule to one
 # command, in a new directory. A rule is a function that takes its parameters, and then the words
-# after `snowflk sim`.
+# after `snowflk sim`. rules_evidence.sh and rules_fit.sh continue the table.
 #
 # usage: rules.sh BIN [RULE]
 # shellcheck source=tests/programs/common.sh
 # shellcheck disable=SC2034,SC2317  # The table uses these variables and functions.
 . "$(dirname "$0")/common.sh"
-only=${2:-}
 unset PARALLEL_SEQ SNOWFLK_SHARD
 
 # ---- Inputs ----
@@ -33,7 +32,6 @@ touch 'my node/lib/second.py' 'my node/lib/unused.rs' unrelated.py
 printf '#!/bin/sh\nexec python3 my_raft.py\n' | tee bin/cargo >bin/start-node
 chmod +x bin/*
 export PATH=bin:$PATH NODE_HOME='my node'
-inputs=("$work"/*)
 
 # ---- Helpers ----
 
@@ -156,11 +154,7 @@ edit_restarts_campaign() {  # FILE
 
 # ---- The table ----
 
-while read -r -u 3 row; do
-  [[ -n $row && $row == *"$only"* ]] || continue
-  echo "$row"
-  (cd "$(mktemp -d -p "$work")"; cp -r "${inputs[@]}" .; eval "$row" >/dev/null)
-done 3<<'END'
+run_table "${2:-}" 3<<'END'
 no_run_is_inconclusive 8   hunt --budget 200ms --json --node "$hanging_store"
 no_run_is_inconclusive 8   hunt --budget 200ms --node "$hanging_raft"
 no_run_is_inconclusive 8   swarm --seeds 1..9 --budget 200ms --node "$hanging_store"
@@ -187,6 +181,7 @@ backs_up file  run calm.json --page file
 backs_up file  run calm.json --chrome file
 backs_up file  run calm.json --shiviz file
 backs_up file  run calm.json --mermaid file
+backs_up file  run calm.json --junit file
 backs_up file  replay calm.json --chain file
 backs_up file  check history --export ndjson --to file
 backs_up file  swarm --seeds 1 --mode lite --ledger file

@@ -33,7 +33,7 @@ green chain sim hunt --runs 1000
 red env MISTAKE=no_resend chain sim hunt --runs 5000
 shrunk=$(offered 'the smallest scenario that fails alike')
 red env MISTAKE=no_resend chain sim run "$shrunk"
-never_says 'goes beyond'
+never_says 'outside the declared fault model'
 green chain sim run "$shrunk"
 # One more crash would leave no node.
 echo '{"story": "Two crashes.", "script": [{"crash": [1, 2]}, {"run": "500ms"},

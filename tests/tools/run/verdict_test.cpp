@@ -40,6 +40,8 @@ TEST_CASE("each warning about thin evidence begins at its threshold") {
   check(evidence.random_runs, 19, 20, "no run had a crash");
   evidence.operations = {{"GET", {.answered = 1}}};
   check(evidence.operations["GET"].sent_in_faults, 9, 10, "only 0 of 10 operations");
+  evidence = {.random_runs = 4, .client_runs = 4, .operations = {{"GET", {1, 10, 0}}}};
+  check(evidence.runs, 4, 5, "only 0 of 10 operations");
 }
 
 TEST_CASE("runs with clients are inconclusive if no history was checked") {
