@@ -346,12 +346,10 @@ foreach(scenario IN LISTS scenarios)
   string(REGEX REPLACE "\\.json$" "" name ${name})
   # A saved failure reaches its bug only with its own seed. Other seeds may skip recorded steps.
   file(STRINGS ${scenario} own_seed REGEX "^  \"seed\":")
-  set(strict --strict)
   if(own_seed)
     snowflk_test(NAME ${name}/own_seed COMMAND snowflk sim run ${scenario} --quiet --strict)
-    set(strict)
   endif()
-  snowflk_test(NAME ${name} COMMAND snowflk sim run ${scenario} --seeds ${scenario_seeds} ${strict})
+  snowflk_test(NAME ${name} COMMAND snowflk sim run ${scenario} --seeds ${scenario_seeds} --strict)
   snowflk_test(NAME ${name}/long LONG scenarios
     COMMAND snowflk sim run ${scenario} --seeds 1..1000)
 endforeach()

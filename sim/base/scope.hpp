@@ -18,7 +18,7 @@ inline constexpr auto kStageWords =
     std::to_array<std::string_view>({"elections", "replication", "crashes", "everything"});
 
 /// A time scale is the length of a system's longest timeout. The generator draws for this one.
-inline constexpr Duration kDefaultTimeScale = milliseconds(200);
+inline constexpr Duration kDefaultTimeScale = milliseconds(150);
 inline constexpr Duration kTimeScaleMax = seconds(600);
 inline constexpr u32 kFirstScaledGenerator = 14;
 inline constexpr const char* kValidTimeScales = "expected whole milliseconds from 10ms to 10m";

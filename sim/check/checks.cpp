@@ -8,6 +8,11 @@ namespace snowflk::sim {
 bool Checks::waive(const Violation& violation) {
   if (!scope_.waives(violation.property)) return false;
   if (waived_.empty()) waived_ = violation.property;
+  if (violation.kind == ViolationKind::linearizability) {
+    warn("waived_history",
+         "a waiver hides wrong answers to clients, such as a lost write or a stale read; remove it "
+         "to see them");
+  }
   return true;
 }
 

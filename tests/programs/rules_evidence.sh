@@ -35,6 +35,7 @@ printf '0 :invoke :read nil\n0 :ok :read 1\n' | cat unread.log - >good.log
 sed '$s/1/nil/' good.log >wrong.log
 printf '0 :invoke :write %s\n0 :fail :write %s\n' {2..20}{,} >refused.log
 cat good.log refused.log >thin.log
+for _ in {1..12}; do cat good.log; done >same.log
 printf '0 :invoke :write 1\n1 :invoke :read nil\n0 :ok :write 1\n1 :ok :read 1\n' >concurrent.log
 echo '0 :invoke :write' | cat good.log - >no_value.log
 
@@ -43,7 +44,8 @@ store=(--node 'python3 odd_store.py 1')
 flawed='python3 flawed_stores.py'
 variant='python3 raft_variants.py'
 refusing=(--waive convergence --node "$flawed Refusing")
-late=(--time-scale 200ms --node "$flawed Late 8000")
+forgetful=(--waive linearizability --process-per-start --node "$flawed Global")
+late=(--time-scale 150ms --node "$flawed Late 8000")
 awkward=(--node "python3 odd_store.py 'self.fail(\"<a b=\\\"&\\\">]]> größer \\x01\\uffff\")'")
 hunt=(hunt --without 'corpus,whole')
 sim() { "${program:-snowflk}" sim "$@"; }
@@ -185,6 +187,9 @@ warns 8 'a node sets a timer of'           swarm --seeds 1 --node "$flawed RareT
 warns 8 'only 2 of 21 operations'          check thin.log
 warns 8 'no key is read after a write'     check unread.log
 warns 8 'no key is read after a write'     check concurrent.log
+warns 8 'write unique values'              check same.log
+warns 8 'without ever calling write'       run restart.json --node "$flawed Global"
+warns 8 'a waiver hides wrong answers'     run restart.json "${forgetful[@]}"
 warns 8 'this write has no value'          check no_value.log
 in_campaigns 'warns 42 "steps no longer apply"'  stale.json
 never_warns  run calm.json --seeds 1..20

@@ -40,7 +40,7 @@ finds_split_brain() {  # CLASS TIMEOUT_MS
 
 is_unscaled() {
   local default
-  green snowflk sim "$@" --time-scale 200ms
+  green snowflk sim "$@" --time-scale 150ms
   default=$(digest)
   green snowflk sim "$@"
   never_says time_scale

@@ -197,7 +197,7 @@ struct AnyProtocol {
   void (*renew)() = nullptr;        // Servers that start later get a new process.
   const AnyStore* store = nullptr;  // Null for a Raft. A store (store_node.hpp) has no `start`.
   const stores::Survives* survives = nullptr;  // of a Raft; null if it declares no fault model
-  void (*isolate)(bool) = nullptr;  // While true, each start of a node gets its own process.
+  void (*isolate)(bool) = nullptr;  // If true, the next few nodes each start in a new process.
 };
 
 int run_program(const AnyProtocol& raft, int argc, char** argv);

@@ -91,11 +91,14 @@ class CodeFinder {
     if (is_new) unread_.insert(*file);
   }
 
-  void add_program(const std::string& name) {
+  /// Only a program of the command itself is read. Scripts name many that they never run.
+  void add_program(const std::string& name, bool follows) {
     for (const std::string& directory : search_path_) {
       const fs::path path = fs::path{directory} / name;
       if (::access(path.c_str(), X_OK) != 0) continue;
-      if (!is_listed_in(kSystemDirectories, directory)) add_file(path);
+      if (is_listed_in(kSystemDirectories, directory)) return;
+      if (follows) return add_file(path);
+      if (fs::is_regular_file(path, error_)) files_.insert(fs::canonical(path, error_));
       return;
     }
   }
@@ -104,10 +107,11 @@ class CodeFinder {
     bool builds = false;
     for (const std::string& word : path_candidates(command)) {
       for (const fs::path& root : std::vector<fs::path>{roots_.begin(), roots_.end()}) {
+        if (!tried_.insert(root / word).second) continue;
         if (includes_data || is_code_file(root / word)) add_file(root / word);
         add_root(root / word);
       }
-      if (!word.contains('/')) add_program(word);
+      if (!word.contains('/')) add_program(word, includes_data);
       builds = builds || is_listed_in(kBuildTools, fs::path{word}.filename());
     }
     if (!builds) return;
@@ -178,6 +182,7 @@ class CodeFinder {
   std::set<fs::path> roots_;  // the current directory, and those that a command names
   std::set<fs::path> files_;
   std::set<fs::path> unread_;
+  std::set<fs::path> tried_;
   int listings_ = 0;
   std::error_code error_;  // A path that cannot be examined is skipped.
 };

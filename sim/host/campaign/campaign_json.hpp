@@ -78,6 +78,9 @@ std::optional<CampaignFailure> failure_of(const nlohmann::json& object);
 std::optional<ShardTotals> totals_of(const nlohmann::json& object, const ShardIdentity& identity);
 std::optional<WeakPasses> weak_of(const nlohmann::json& object);
 
+/// Returns false unless write_evidence() could have written `object`.
+bool read_evidence(const nlohmann::json& object, Evidence& evidence);
+
 /// Returns null if `text` is no JSON.
 nlohmann::json parse_json_line(std::string_view text);
 

@@ -41,6 +41,12 @@ std::string totals_json(const ShardTotals& so_far, u32 format) {
   return text;
 }
 
+bool read_evidence(const nlohmann::json& object, Evidence& evidence) {
+  JsonMembers members{object};
+  members.read_fields(evidence).read("operations", evidence.operations);
+  return members.read("faults", evidence.faults).read("warnings", evidence.warnings).ok();
+}
+
 std::optional<ShardTotals> totals_of(const nlohmann::json& object, const ShardIdentity& identity) {
   ShardTotals so_far;
   std::string digests;
@@ -51,12 +57,7 @@ std::optional<ShardTotals> totals_of(const nlohmann::json& object, const ShardId
   }
   const bool has_fault_coverage = identity.ledger != 0 && so_far.ran != 0;
   if (has_fault_coverage) members.read("ledger", so_far.ledger);
-  if (object.contains("evidence")) {
-    Evidence& evidence = so_far.evidence;
-    JsonMembers saved{object["evidence"]};
-    saved.read_fields(evidence).read("operations", evidence.operations);
-    if (!saved.read("faults", evidence.faults).read("warnings", evidence.warnings).ok()) return {};
-  }
+  if (object.contains("evidence") && !read_evidence(object["evidence"], so_far.evidence)) return {};
   const auto chain = parse_digest(digests);
   if (!members.ok() || !chain) return std::nullopt;
   so_far.digests = *chain;

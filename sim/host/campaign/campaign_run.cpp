@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "sim/host/base/command_log.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/host/campaign/campaign_results.hpp"
 
@@ -101,6 +102,11 @@ Exit run_shard(const Loaded& loaded, const ShardIdentity& identity, const std::s
         fmt::format("reusing the results of {} seeds, because no change of the node's files was "
                     "found; a new --name runs them again",
                     totals.ran));
+  }
+  if (totals.failed > 0) {
+    log_failure({"earlier seeds", "campaign",
+                 fmt::format("{} seeds failed before this shard was resumed; see {}", totals.failed,
+                             results.path())});
   }
   driver.resume({.passed = totals.passed,
                  .failed = totals.failed,

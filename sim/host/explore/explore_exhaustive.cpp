@@ -11,6 +11,7 @@
 
 #include "core/base/assert.hpp"
 #include "sim/host/base/build_id.hpp"
+#include "sim/host/base/command_log.hpp"
 #include "sim/host/base/files.hpp"
 #include "sim/host/base/output.hpp"
 #include "sim/host/base/stop_signals.hpp"
@@ -316,6 +317,10 @@ Exit explore_exhaustive(const Target& target, const ExhaustiveArguments& argumen
   watch.print_cost(search->progress());
   Output out;
   if (!common.json) print_text(*search, report, arguments, common, out);
+  log_summary(summary_line(search->progress(), report, watch, false));
+  if (report.outcome == Outcome::broken) {
+    log_failure({"counterexample", report.replay.property, report.replay.sentence});
+  }
   out.line(summary_line(search->progress(), report, watch, common.json));
   return out.finish(exit_of_search(report.outcome, report.replay));
 }

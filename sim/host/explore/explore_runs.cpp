@@ -12,6 +12,7 @@
 #include "sim/host/base/command_log.hpp"
 #include "sim/host/base/files.hpp"
 #include "sim/host/base/output.hpp"
+#include "sim/host/campaign/campaign_json.hpp"
 #include "sim/host/run/failure_file.hpp"
 #include "sim/host/run/run_report.hpp"
 #include "sim/host/run/scope.hpp"
@@ -38,9 +39,12 @@ constexpr u64 kItemsMax = INT64_MAX;
 /// A search that is killed loses at most this much CPU time.
 constexpr u64 kSaveEveryNs = 1'000'000'000;
 
-OrExit<Loaded> load_explored(const Target& target, const std::string& scenario) {
-  if (!scenario.empty() && scenario != "swarm") return load_scenario(target, scenario);
-  const sim::Scope scope = with_time_scale(target, {}, {});
+OrExit<Loaded> load_explored(const Target& target, const RunsArguments& runs) {
+  const std::string& scenario = runs.scenario;
+  if (!scenario.empty() && scenario != "swarm") {
+    return with_scope(load_scenario(target, scenario), runs.scope);
+  }
+  const sim::Scope scope = with_time_scale(target, runs.scope, {});
   if (scenario.empty() && !scope.is_scaled()) {
     return load_text(target, "short", std::string{kShortWorlds});
   }
@@ -137,7 +141,7 @@ class Exploration {
       return refuse(fmt::format("{}: $.next: expected a whole number from 0 to {}", search_->resume,
                                 items()));
     }
-    driver_.resume({.passed = items_tried()});
+    driver_.resume({.passed = items_tried(), .evidence = earlier_evidence_});
     try_items(end_of_call());
     if (driver_.failed_to_start()) return Exit::environment;
     std::optional<FoundRun> found;
@@ -163,7 +167,7 @@ class Exploration {
   // ---- Beginning and resuming ----
 
   OrExit<void> begin() {
-    auto loaded = load_explored(*target_, runs_->scenario);
+    auto loaded = load_explored(*target_, *runs_);
     if (!loaded) return std::unexpected(loaded.error());
     explored_.loaded = *std::move(loaded);
     const auto seed = seed_option(runs_->seed, is_endless() ? 1 : explored_.loaded.scenario.seed);
@@ -187,6 +191,10 @@ class Exploration {
     members.text("scenario", name);
     members.text("scenario_text", text);
     if (!members.fault().empty()) return std::unexpected(refuse(members.fault()));
+    if (!read_evidence(parse_json_line(state->value("evidence", Json{}).dump()),
+                       earlier_evidence_)) {
+      return usage_error("{}: $.evidence: expected the counts of a search", search_->resume);
+    }
     auto loaded = load_text(*target_, name, text);
     if (!loaded) return std::unexpected(loaded.error());
     explored_.loaded = *std::move(loaded);
@@ -212,6 +220,9 @@ class Exploration {
     Json state = identity();
     SavedFields members{state};
     list_progress(members);
+    Summary evidence;
+    write_evidence(driver_.summary().evidence, evidence.json());
+    state.update(Json::parse(evidence.line(true)));
     return save_file(search_->save, state.dump() + "\n", Backup::never);
   }
 
@@ -308,6 +319,7 @@ class Exploration {
   const RunsArguments* runs_;
   const SearchArguments* search_;
   Explored explored_;
+  Evidence earlier_evidence_;  // of a resumed search
   std::string members_of_found_;
   u64 cpu_ns_ = 0;    // including earlier processes
   u64 saved_at_ = 0;  // the driver's CPU time when the search was last saved

@@ -25,6 +25,7 @@ struct RunsArguments {
   std::string seed;         // empty: the strategy's own
   std::string found = ".";  // the directory for what is found
   u64 runs_max = 0;         // 0: no limit
+  sim::Scope scope{};       // only its time scale
 };
 
 /// Which runs are explored.

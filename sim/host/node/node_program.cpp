@@ -33,12 +33,14 @@ std::optional<NodeProgram>& the_program() {
 }
 
 std::shared_ptr<NodeProcess> NodeProgram::process() {
-  if (!options_.process_per_start && shared_ && shared_->lines.is_usable()) return shared_;
+  const bool shares = !options_.process_per_start && isolated_starts_ == 0;
+  if (isolated_starts_ != 0) isolated_starts_ -= 1;
+  if (shares && shared_ && shared_->lines.is_usable()) return shared_;
   const std::string move =
       options_.directory.empty() ? "" : "cd " + shell_word(options_.directory) + " && ";
   auto started = std::make_shared<NodeProcess>(move + options_.command);
   exchange(started->lines, [&](const Json& greeting) { take_greeting(greeting); });
-  if (!options_.process_per_start) shared_ = started;
+  if (shares) shared_ = started;
   return started;
 }
 

@@ -29,7 +29,8 @@ class NodeProgram {
   std::shared_ptr<NodeProcess> process();
   /// Nodes that start from now on get a new process.
   void renew() { shared_.reset(); }
-  void use_process_per_start(bool enabled) { options_.process_per_start = enabled; }
+  /// The next `count` starts each get their own process.
+  void isolate_starts(u32 count) { isolated_starts_ = count; }
   /// Sends the input of `process`, and gives the answer to `take`, which may throw WrongLine.
   void exchange(LineProcess& process, const std::function<void(const Json&)>& take) const;
   /// The names in the greeting. REQUIRES: process() has returned.
@@ -50,6 +51,7 @@ class NodeProgram {
   std::optional<AnyStore> store_;
   std::optional<stores::Survives> survives_;
   std::shared_ptr<NodeProcess> shared_;
+  u32 isolated_starts_ = 0;
 };
 
 /// The one that `--node` has named.

@@ -34,7 +34,12 @@ std::string fields_of(std::string_view /*name*/, std::string_view bytes) {
 }
 
 void renew_process() { the_program()->renew(); }
-void isolate_nodes(bool enabled) { the_program()->use_process_per_start(enabled); }
+
+/// Starting a process can cost as much as a whole run, and the first restarts show global state.
+void isolate_nodes(bool enabled) {
+  constexpr u32 kIsolatedStarts = 12;
+  the_program()->isolate_starts(enabled ? kIsolatedStarts : 0);
+}
 
 OrExit<AnyProtocol> open_program(const ProgramOptions& options) {
   NodeProgram& program = the_program().emplace(options);

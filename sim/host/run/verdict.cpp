@@ -10,6 +10,7 @@ namespace {
 
 // Smaller samples are often one-sided by chance.
 constexpr u64 kRunsForShares = 20;
+constexpr u64 kRandomRunsForNone = 5;
 constexpr u64 kOperationsForShares = 100;
 constexpr u64 kOperationsForNone = 10;
 
@@ -93,7 +94,8 @@ Assessment assess(const Evidence& evidence) {
   } else if (evidence.unchecked_runs == evidence.runs) {
     result.inconclusive = "the linearizability checker reached its limit in every run";
   } else {
-    if (evidence.client_runs != 0) assess_answers(evidence, result.warnings);
+    const bool is_small_sample = evidence.random_runs != 0 && evidence.runs < kRandomRunsForNone;
+    if (evidence.client_runs != 0 && !is_small_sample) assess_answers(evidence, result.warnings);
     assess_faults(evidence, result.warnings);
     assess_checks(evidence, result.warnings);
   }
@@ -144,7 +146,11 @@ void add_evidence(const Evidence& evidence, Summary& line) {
     if (all.answered != 0) {
       line.text("by_kind", answers_by_kind(evidence)).text("in_faults", all.answered_in_faults);
     }
-    line.text("faults", evidence.all_faults());
+    u64 crashes = 0;
+    for (const auto& [kind, count] : evidence.faults) {
+      if (kind == "process_crash" || kind == "machine_crash") crashes += count;
+    }
+    line.text("faults", evidence.all_faults()).text("crashes", crashes);
   }
   line.text_once("waived_runs", evidence.waived_runs).text_once("excused", evidence.excused_runs);
   line.text_once("undecided", evidence.undecided_runs);

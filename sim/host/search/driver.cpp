@@ -21,6 +21,13 @@ namespace {
 
 constexpr u64 kMillion = 1'000'000;
 
+/// Whether a seed that runs twice is also checked for global state. That starts many processes, so
+/// by default only the first seeds and a fifth of the later ones are.
+bool is_isolated(u64 seed, u32 twice_ppm) {
+  constexpr u64 kFirstSeeds = 100;
+  return twice_ppm != kTwicePpm || seed < kFirstSeeds || is_run_twice(seed, twice_ppm / 5);
+}
+
 Finished finished_of(const sim::SeedResult& result) {
   if (result.status == sim::RunStatus::finished) return unpack<Finished>(result.text);
   Finished run;
@@ -101,7 +108,8 @@ void SearchDriver::run_seeds(sim::SeedRange seeds, u32 twice_ppm, const RunSeed&
     Finished run = run_seed(seed, sim::scenario::kFirstOfTwo);
     const Finished again = run_seed(seed, sim::scenario::kSecondOfTwo);
     run.difference = sim::scenario::difference_of(run.result, again.result);
-    if (exit_of(run) == Exit::pass && run.result.isolation != sim::Isolation::none) {
+    if (exit_of(run) == Exit::pass && run.result.isolation != sim::Isolation::none &&
+        is_isolated(seed, twice_ppm)) {
       run.difference =
           check_global_state(run.result, run_seed(seed, sim::scenario::kIsolated).result);
     }

@@ -105,9 +105,8 @@ class SearchDriver {
   /// Prints `text` at once, unless the output is JSON.
   void print_text(std::string_view text);
   /// Prints the summary, and returns the exit code. `complete`: no item is left to run.
-  /// A search that has tested nothing is inconclusive, and does not pass. The evidence is appended
-  /// to
-  /// `line`, and then `suffix` to its text.
+  /// A search that has tested nothing is inconclusive, and does not pass.
+  /// Appends the evidence to `line`, and then `suffix` to its text.
   [[nodiscard]] Exit finish(Summary& line, bool complete, std::string_view suffix = {});
   /// Removes the progress line, so that a result can be printed.
   void clear_status() { status_.clear(); }

@@ -28,6 +28,12 @@ sim::Scope with_time_scale(const Target& target, sim::Scope scope, Budget budget
   }
   const auto measured = unpack<sim::MeasuredTimeScale>(result->text);
   scope.time_scale = measured.scale;
+  if (scope.is_scaled()) {
+    complain(fmt::format(
+        "the nodes have timeouts of about {}, so runs last {} times as long as usual (see "
+        "--time-scale)",
+        snowflk::print(scope.time_scale), scope.time_scale.value / sim::kDefaultTimeScale.value));
+  }
   if (measured.ignored_timer != Duration{0}) {
     warn(
         fmt::format("a node sets a timer of {}, which will hardly ever fire in these runs; give "

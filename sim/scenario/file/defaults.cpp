@@ -66,6 +66,7 @@ NodeTimes node_defaults(const Scenario& scenario) {
   if (named_release(scenario).empty()) return node_defaults(form_of(scenario));
   NodeTimes node = node_defaults(kNewestForm);
   use_features_of(named_release(scenario), node);
+  if (named_release(scenario) != "0.2") node.lease_drift_ppm = 110'000;
   return node;
 }
 

@@ -165,7 +165,10 @@ std::vector<Key> with_scope_keys(std::vector<Key> keys) {
        "These properties fail no run of a user's Raft"},
       {"time_scale", kDuration,
        "The longest timeout of a user's nodes. The durations that a swarm draws and the waits of "
-       "liveness checks are scaled to it; durations in this file are not. 200ms if left out"},
+       "liveness checks are scaled to it; durations in this file are not. 150ms if left out"},
+      {"few_answers", kBoolean,
+       "The faults are meant to keep clients from getting answers, so that is no reason for a "
+       "warning or an inconclusive result"},
   };
   keys.insert(
       std::ranges::find(keys, "story", &Key::name),

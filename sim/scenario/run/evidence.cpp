@@ -1,6 +1,7 @@
 #include "sim/scenario/run/evidence.hpp"
 
 #include <algorithm>
+#include <cctype>
 #include <fmt/format.h>
 #include "core/kv/service.hpp"
 #include "sim/scenario/run/run_state.hpp"
@@ -15,9 +16,10 @@ void add_fields(const Counts& more, Counts& sum) {
 }
 
 /// The result is safe to print in a `key=value` word.
-std::string_view operation_kind(std::span<const Bytes> words) {
+std::string operation_kind(std::span<const Bytes> words) {
   constexpr std::size_t kNameBytesMax = 40;
-  const std::string_view name = words.empty() ? "" : as_text(words[0]);
+  std::string name{words.empty() ? "" : as_text(words[0])};
+  for (char& c : name) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
   if (name == "SET" && words.size() == 5 && as_text(words[3]) == "IFEQ") return "CAS";
   const auto is_plain = [](unsigned char c) {
     return std::isalnum(c) != 0 || c == '_' || c == '.';
@@ -69,9 +71,12 @@ std::map<std::string, OperationCounts> count_operations(const History& history, 
   std::vector<Bytes> words;
   for (const Operation& operation : history.operations()) {
     history.words(operation, texts);
+
     words.clear();
     for (const std::string_view text : texts) words.push_back(as_bytes(text));
-    OperationCounts& counts = kinds[std::string{operation_kind(kv::without_session(words))}];
+    const std::string kind = operation_kind(kv::without_session(words));
+    if (kind.starts_with("RAFT.")) continue;  // an operator's command
+    OperationCounts& counts = kinds[kind];
     if (operation.invoked_event < faults_end) counts.sent_in_faults += 1;
     if (operation.outcome != Outcome::ok) continue;
     counts.answered += 1;
@@ -80,7 +85,7 @@ std::map<std::string, OperationCounts> count_operations(const History& history, 
   return kinds;
 }
 
-Evidence evidence_of(RunState& run) {
+Evidence evidence_of(RunState& run, const std::string& missed) {
   const Scenario& scenario = *run.scenario;
   const WorldOptions& options = run.world.options();
   const auto count = [](bool holds) -> u64 { return holds ? 1 : 0; };
@@ -92,7 +97,8 @@ Evidence evidence_of(RunState& run) {
   const auto skip_reason = run.checks->checked().skip_reason_at(Property{"linearizability"}.index);
   Evidence evidence{.runs = 1,
                     .random_runs = count(scenario.swarm && scenario.script.empty()),
-                    .client_runs = count(has_clients && !scenario.verdict),
+                    .client_runs = count(has_clients && !scenario.verdict &&
+                                         !flag_of(scenario.file, "few_answers", false)),
                     .crash_planned_runs = count(plans_crashes),
                     .crash_runs = count(plans_crashes && crashes != 0),
                     .waived_runs = count(!run.checks->waived().empty()),
@@ -110,6 +116,9 @@ Evidence evidence_of(RunState& run) {
   for (auto& [kind, message] : evidence.warnings) {
     message += fmt::format(" (seed {})", options.seed);
   }
+  // A saved file is only expected to apply to the seed that it names.
+  if (scenario.file.find("seed") != nullptr && scenario.seed != options.seed) return evidence;
+  if (!missed.empty()) evidence.warnings["missed"] = "the scenario no longer applies: " + missed;
   warn_if_stale(run, evidence.warnings);
   return evidence;
 }

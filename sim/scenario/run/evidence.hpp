@@ -59,7 +59,7 @@ struct Evidence {
 std::map<std::string, OperationCounts> count_operations(const History& history, u64 faults_end);
 
 struct RunState;
-/// REQUIRES: the run has finished.
-Evidence evidence_of(RunState& run);
+/// `missed` is that of RunResult. REQUIRES: the run has finished.
+Evidence evidence_of(RunState& run, const std::string& missed);
 
 }  // namespace snowflk::sim::scenario

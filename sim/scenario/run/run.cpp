@@ -278,9 +278,8 @@ RunResult run_in(const Scenario& scenario, const WorldOptions& options, Watcher*
   finish(run);
   std::optional<Digest> state;
   if (manner.with_state) state = state::digest_of(run.world);
-  Evidence evidence = evidence_of(run);
   std::string missed = missed_deviation(run);
-  if (!missed.empty()) evidence.warnings["missed"] = "the scenario no longer applies: " + missed;
+  Evidence evidence = evidence_of(run, missed);
   return RunResult{.seed = options.seed,
                    .violation = run.violation,
                    .excuse = std::move(run.excuse),

@@ -48,7 +48,7 @@ std::optional<Violation> check_global_state(RunResult& run, const RunResult& iso
       .property = kDigestsDiffer,
       .kind = ViolationKind::nondeterminism,
       .sentence = message,
-      .details = fmt::format("with --process-per-start, {} does not hold: {}\n",
+      .details = fmt::format("with separate processes, {} does not hold: {}\n",
                              isolated.violation->property, isolated.violation->sentence)};
 }
 

@@ -8,8 +8,8 @@ namespace snowflk::sim {
 u32 nodes_down(const World& world) {
   u32 down = 0;
   for (const Host& at : world.lives().hosts()) {
-    if (at.running ? at.node->as<UserNode>().is_recovering() : at.starts != 0)
-      down |= set_of(at.id);
+    const auto& node = dynamic_cast<const UserNode&>(*at.node);
+    if (at.running ? node.is_recovering() : at.starts != 0) down |= set_of(at.id);
   }
   return down;
 }

@@ -10,7 +10,7 @@ namespace snowflk::sim {
 namespace {
 
 constexpr u64 kEventsUntilServedMax = 20'000;
-constexpr u64 kEventsWhileCutMax = 2'000;
+constexpr u64 kEventsWhileCutMax = 3'000;
 /// Worlds of the default scale have faults that outlast such a timeout.
 constexpr Duration kUnscaledTimeoutMax = milliseconds(500);
 
@@ -27,7 +27,7 @@ class Calibration final : private scenario::Watcher {
     began_ = run_.world.now();
     last_novelty_ = Duration{0};
     if (run_.world.system().may_lose_messages(run_.world.options())) {
-      for (const NodeId node : run_.world.nodes()) run_.controls().isolate(node);
+      for (const NodeId node : run_.world.nodes()) run_.controls().split(set_of(node));
     }
     probe(kEventsWhileCutMax, false);
     longest = std::max(longest, last_novelty_);
@@ -39,6 +39,11 @@ class Calibration final : private scenario::Watcher {
       } else if (timer > std::max(longest, kUnscaledTimeoutMax) * 4 && !run_.violation) {
         measured.ignored_timer = timer;
       }
+    }
+    // Backoff makes timers grow while links are cut, but not far beyond the time that has passed.
+    if (!run_.violation && !timers_.empty() &&
+        *timers_.rbegin() > std::max({longest, elapsed(), seconds(1)}) * 2) {
+      measured.ignored_timer = *timers_.rbegin();
     }
     constexpr Duration kGrain = milliseconds(100);
     const Duration rounded = kGrain * (longest.value / kGrain.value);
@@ -91,7 +96,7 @@ class Calibration final : private scenario::Watcher {
     for (const node::Send& send : record.effects->sends) {
       observe(record.node, frame_name(send.frame));
     }
-    timers_.insert(world.host(record.node).node->as<UserNode>().longest_timer());
+    timers_.insert(dynamic_cast<const UserNode&>(*world.host(record.node).node).longest_timer());
   }
 
   scenario::RunState run_;
@@ -114,12 +119,12 @@ MeasuredTimeScale calibrate(const AnyProtocol& code, const Scope& scope) {
   return Calibration{empty, scenario::run_options(empty, 1)}.measure();
 }
 
-// A system may have short timeouts besides its longest. So a quarter of the worlds are not scaled,
+// A system may have short timeouts besides its longest. So an eighth of the worlds are not scaled,
 // and another quarter keep their latencies.
 void scale_world(i64 latency_factor_max, WorldOptions& options) {
   const Scope& scope = options.scope;
-  const u64 quarter = mix64(options.seed) >> 62;
-  if (quarter == 0) return;
+  const u64 eighth = mix64(options.seed) >> 61;
+  if (eighth == 0) return;
   const auto scale = [&]<class Member>(std::string_view /*name*/, Member& member) {
     if constexpr (std::is_same_v<Member, Duration>) {
       if (member != Duration{0}) member = std::max(scope.scaled(member), milliseconds(1));
@@ -128,7 +133,7 @@ void scale_world(i64 latency_factor_max, WorldOptions& options) {
   scale("", options.chaos);
   for_each_field(options.faults, scale);
   for_each_field(options.workload, scale);
-  if (quarter == 1) return;
+  if (eighth <= 2) return;
   constexpr Duration kLatencyMax = seconds(10);  // the limit of invalid()
   NetworkOptions& network = options.network;
   for (Duration* latency : {&network.delay_min, &network.delay_mean, &network.straggler_delay,

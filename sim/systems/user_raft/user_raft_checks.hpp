@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 #include "sim/systems/raft/raft_checks.hpp"
+#include "sim/systems/user/fault_model.hpp"
 #include "sim/systems/user/fault_model_monitor.hpp"
 #include "sim/systems/user/user_node.hpp"
 #include "sim/systems/user_raft/any_raft_steps.hpp"
@@ -21,6 +22,9 @@ class UserRaftChecks final : public RaftChecks {
   void expect(const std::string& property) override { expected_ = property; }
   void observe_faults(const World& world, const StepRecord& record) override {
     limits_.observe(world, record);
+  }
+  void observe_clock_jump(const World& world) override {
+    limits_.require(fault_model_of(world.options()).clock_jumps, "clock_jumps");
   }
   [[nodiscard]] std::string exceeded_limit() const override { return limits_.note(); }
 

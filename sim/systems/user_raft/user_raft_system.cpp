@@ -54,11 +54,13 @@ class UserRaftSystem final : public UserSystem {
   // With the rules of Figure 2 alone, a node that is heard but hears nobody can stop a cluster.
   [[nodiscard]] std::vector<LeftOut> draw_left_out(World& world) const override {
     using enum LastingFault;
-    if (!has_fault_model(*world.options().user_code)) {
+    const stores::Survives survives = fault_model_of(world.options());
+    if (survives.restarts && survives.loss && may_pause(survives) && survives.down_for_good != 0 &&
+        down_max(survives, world.size()) == world.size()) {
       return draw_minority(world, {disk_full, disk_stalled, deaf});
     }
     // The convergence check must not wait for a node that never restarts.
-    u32 lost = fault_model_of(world.options()).restarts ? 0 : nodes_down(world);
+    u32 lost = survives.restarts ? 0 : nodes_down(world);
     for (const LeftOut& drawn : draw_down_for_good(world)) lost |= set_of(drawn.node);
     std::vector<LeftOut> left_out;
     for (const NodeId node : world.nodes()) {

@@ -34,13 +34,30 @@ class StoreChecks final : public Checks {
   void check_step(const World& world, const StepView& view) override {
     note_user_properties(view);
     keep(rules_.observe(view, front_of(world.host(view.node))));
+    const StoreFront& front = front_of(world.host(view.node));
+    has_restart_ = has_restart_ || front.starts > 1;
+    for (const StoreDeed& deed : front.deeds) {
+      uses_disk_ = uses_disk_ || deed.kind == StoreDeed::Kind::write;
+    }
   }
   void check_history(const World& world, bool /*searches*/) override {
     keep(store_linearizability(world.history(), checked()));
+    const stores::Survives survives = fault_model_of(world.options());
+    if (uses_disk_ || !has_restart_ || !survives.restarts || survives.down != stores::kAll) return;
+    const auto is_acknowledged = [&](const Operation& operation) {
+      return operation.outcome == Outcome::ok && world.history().reply(operation) == "+OK\r\n";
+    };
+    if (std::ranges::none_of(world.history().operations(), is_acknowledged)) return;
+    warn("no_disk",
+         "the store must survive a crash of all nodes, but acknowledges writes without ever "
+         "calling write(). Global variables and real files survive simulated crashes; use write(), "
+         "or lower \"down\" in \"survives\"");
   }
 
  private:
   StoreRules rules_;
+  bool uses_disk_ = false;
+  bool has_restart_ = false;
   FaultModelMonitor limits_;
 };
 

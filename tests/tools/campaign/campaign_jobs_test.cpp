@@ -61,8 +61,8 @@ TEST_CASE("the exit code of parallel.sh ignores other campaigns in the same dire
   const Ran ran = shell(scratch, line + "always.json --count 40 --name new");
   CHECK(ran.exit == 0);
   CHECK(lines_of(ran.out) ==
-        std::vector<std::string>{
-            "shards=2 done=2 seeds=40 passed=40 failed=0 kinds=0 not_run=0 answered=0 faults=0"});
+        std::vector<std::string>{"shards=2 done=2 seeds=40 passed=40 failed=0 kinds=0 not_run=0 "
+                                 "answered=0 faults=0 crashes=0"});
 }
 
 TEST_CASE("parallel.sh says what is wrong, and its exit code whether a retry may help") {

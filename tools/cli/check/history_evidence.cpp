@@ -25,6 +25,21 @@ bool observes_a_write(const sim::LinearProblem& problem) {
   return false;
 }
 
+/// Whether nine in ten writes give their key the value of the previous write.
+bool repeats_values(const sim::LinearProblem& problem) {
+  std::vector<sim::ValueId> last(problem.key_count, sim::kAbsent);
+  u64 overwrites = 0;
+  u64 changes = 0;
+  for (const sim::LinearOperation& operation : problem.operations) {
+    if (!operation.plain_set) continue;
+    const sim::ValueId before = std::exchange(last[problem.cell(operation, 0)], operation.value);
+    if (before == sim::kAbsent) continue;
+    overwrites += 1;
+    if (before != operation.value) changes += 1;
+  }
+  return overwrites >= 10 && changes * 10 < overwrites;
+}
+
 }  // namespace
 
 Assessment assess_history(const sim::History& history) {
@@ -46,6 +61,11 @@ Assessment assess_history(const sim::History& history) {
     result.warnings.emplace_back(
         "no key is read after a write to it has completed, so neither a lost write nor a stale "
         "read could show; add such reads");
+  }
+  if (repeats_values(problem)) {
+    result.warnings.emplace_back(
+        "almost every write repeats the value that its key has, so losing it could not show; write "
+        "unique values");
   }
   return result;
 }

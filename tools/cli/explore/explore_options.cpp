@@ -5,6 +5,7 @@
 
 #include "sim/host/explore/strategies.hpp"
 #include "tools/cli/base/jobs_option.hpp"
+#include "tools/cli/run/run_many.hpp"
 
 namespace snowflk::host::cli {
 namespace {
@@ -131,6 +132,7 @@ void add_runs_options(CLI::App& command, ExploreOptions& options) {
       .add_for_call(kTryRuns, "--found", runs.found,
                     "The directory for scenarios that fail, or none")
       ->capture_default_str();
+  options.owned.push_back({add_time_scale_option(command, runs.scope), kTryRuns, true});
   PriorityArguments& priorities = options.priorities;
   group.add_number(kPriorities, "--depth", priorities.depth, {1, sim::kPriorityDepthMax},
                    "With --priorities: one more than the number of times that a priority changes");

@@ -105,7 +105,7 @@ Exit diverged(const Target& target, const RunIdentity& identity, const std::stri
         "whether a bug is fixed. You can:\n"
         "  run its scenario and seed on this build: {}\n"
         "  search for the failure again: {}\n"
-        "  with build {}, make a scenario that survives most code changes: {}\n",
+        "  with the code of {}, make a scenario that survives most changes: {}\n",
         note, text, sim_command_line(target, "replay FILE --page run.html"),
         sim_command_line(target, "hunt"), identity.build, sim_command_line(target, "shrink FILE"));
   }

@@ -7,6 +7,10 @@
 #include "sim/swarm/swarm.hpp"
 #include "tools/cli/base/commands.hpp"
 
+namespace CLI {
+class Option;
+}
+
 namespace snowflk::host::cli {
 
 /// What the command line says about the runs and their output.
@@ -27,6 +31,8 @@ struct SeedsArguments {
 void add_seeds_options(CLI::App& command, SeedsArguments& arguments);
 
 void add_scope_options(CLI::App& command, sim::Scope& scope);
+/// One of those options.
+CLI::Option* add_time_scale_option(CLI::App& command, sim::Scope& scope);
 
 /// Which random worlds to run.
 struct SwarmArguments {

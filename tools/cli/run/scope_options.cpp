@@ -46,15 +46,20 @@ void add_scope_options(CLI::App& command, sim::Scope& scope) {
       ->delimiter(',')
       ->take_all()
       ->each(take_waived);
+  add_time_scale_option(command, scope);
+}
+
+CLI::Option* add_time_scale_option(CLI::App& command, sim::Scope& scope) {
   const auto take_time_scale = [&scope](const std::string& text) {
     scope.time_scale = sim::scenario::parse_duration(text).value_or(Duration{0});
     if (!sim::is_time_scale(scope.time_scale)) {
       throw CLI::ValidationError{"--time-scale", sim::kValidTimeScales};
     }
   };
-  command.add_option_function<std::string>("--time-scale", take_time_scale,
-                                           "For your nodes: their longest timeout, such as 5s; "
-                                           "random worlds are scaled to it [measured]");
+  return command.add_option_function<std::string>(
+      "--time-scale", take_time_scale,
+      "For your nodes: their longest timeout, such as 5s; "
+      "random worlds are scaled to it [measured]");
 }
 
 }  // namespace snowflk::host::cli
