@@ -33,7 +33,7 @@ add_library(snowflk_local_cluster STATIC EXCLUDE_FROM_ALL ${cluster_sources})
 target_link_libraries(snowflk_local_cluster PUBLIC snowflk_real
   PRIVATE snowflk_warnings snowflk::dep::fmt Threads::Threads)
 snowflk_distrust_string_warnings(snowflk_local_cluster)
-# g++ refuses a member of an anonymous type in an included source.
+# g++ rejects a member whose type is in an anonymous namespace when a unity build includes the file.
 snowflk_join(snowflk_local_cluster clients EXCEPT client/typed_client.cpp)
 
 # Backup, restore and inspection of data directories.

@@ -24,14 +24,14 @@ struct KeyPair {
 };
 using Extensions = std::vector<std::pair<int, std::string>>;
 
-/// `signer`: null if the certificate signs itself.
+/// Pass a null `signer` for a self-signed certificate.
 Result<KeyPair> make_key_pair(const std::string& subject, int days, Extensions extensions,
                               const KeyPair* signer) {
   KeyPair made{openssl::Owned<X509>{X509_new()},
                openssl::Owned<EVP_PKEY>{EVP_PKEY_Q_keygen(nullptr, nullptr, "EC", "P-256")}};
   if (signer == nullptr) signer = &made;
   X509* const it = made.certificate.get();
-  // It begins a day early, because the clocks of other machines may be behind.
+  // Backdate the certificate by a day, because other machines' clocks may be behind.
   bool good =
       it != nullptr && made.key && X509_set_version(it, X509_VERSION_3) == 1 &&
       ASN1_INTEGER_set_uint64(X509_get_serialNumber(it), entropy() | 1U) == 1 &&
@@ -53,7 +53,7 @@ Result<KeyPair> make_key_pair(const std::string& subject, int days, Extensions e
   return lasting_failure("cannot make the certificate " + subject + ": " + openssl::take_error());
 }
 
-/// Writes a new file beside `path`, and returns its name.
+/// Writes and syncs a temporary file next to `path`, and returns its name.
 template <class Write>
 Result<std::string> write_beside(const std::string& path, mode_t mode, Write write) {
   std::string name = path + ".XXXXXX";
@@ -88,7 +88,7 @@ Result<void> save_key_pair(const KeyPair& pair, const TlsFiles& files) {
   return std::unexpected{failure};
 }
 
-/// ca.crt may hold further authorities, while a cluster changes from one to another.
+/// During a CA rotation, ca.crt may hold several CAs. Returns the one that matches ca.key.
 Result<KeyPair> read_authority(const std::string& directory) {
   const TlsFiles files = files_of_certificate(directory, "ca");
   auto certificates = openssl::read_certificates(files.cert);

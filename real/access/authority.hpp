@@ -12,25 +12,26 @@
 namespace snowflk::real {
 
 struct CertificateRequest {
-  std::string name;                  // of its files
-  std::optional<PeerName> peer{};    // nothing: it is for a client
-  std::vector<std::string> hosts{};  // of a node, besides the loopback
-  int days = 365;                    // from now to its end
+  std::string name;                  // base name of the .crt and .key files
+  std::optional<PeerName> peer{};    // nullopt for a client certificate
+  std::vector<std::string> hosts{};  // a node's host names, in addition to loopback
+  int days = 365;                    // validity period, counted from now
 
   static CertificateRequest for_node(PeerName peer);
-  /// Fails if a name cannot stand in a certificate.
+  /// Fails if `name` or one of `hosts` is not valid in a certificate.
   [[nodiscard]] Result<void> check() const;
 };
 
-/// The paths of the certificate `name`, of its key, and of the authority's certificate.
+/// The paths of the certificate `name`, its key and the CA certificate.
 TlsFiles files_of_certificate(const std::string& directory, const std::string& name);
 
-/// What the certificate `name` was issued for; nothing if it cannot be read.
+/// Reads the node identity and hosts from the certificate `name`. Returns nullopt if it is
+/// unreadable.
 std::optional<CertificateRequest> issued_as(const std::string& directory, const std::string& name);
 
-/// Makes the directory and the authority, unless they exist. Returns whether the authority is new.
+/// Creates the directory and the CA if they do not exist. Returns true if it created the CA.
 Result<bool> make_authority(const std::string& directory);
-/// Makes a key and a certificate. They replace earlier ones of that name.
+/// Generates a key and a certificate, replacing existing files of the same name.
 Result<TlsFiles> issue_certificate(const std::string& directory, const CertificateRequest& request);
 
 }  // namespace snowflk::real

@@ -17,8 +17,8 @@ Owned<BIO> reader_of(const std::string& text) {
   return Owned<BIO>{BIO_new_mem_buf(text.data(), static_cast<int>(text.size()))};
 }
 
-/// OpenSSL passes over a block whose lines are indented, or whose first line has the byte order
-/// mark of a file that was appended. This takes both away, and drops comments.
+/// Reads a PEM file, stripping comments, indentation and byte order marks (which concatenating
+/// files can leave). OpenSSL silently skips a block that has indentation or a byte order mark.
 Result<std::string> read_pem(const std::string& path) {
   const auto text = read_text_file(path);
   if (!text) return std::unexpected{text.error()};
@@ -31,7 +31,7 @@ Result<std::string> read_pem(const std::string& path) {
   return plain;
 }
 
-/// How many certificates begin, and how many end, in `text`.
+/// Counts the BEGIN CERTIFICATE and END CERTIFICATE delimiters in `text`.
 std::size_t count_borders(std::string_view text) {
   constexpr std::string_view kBorder = " CERTIFICATE--";
   std::size_t count = 0;

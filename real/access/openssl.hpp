@@ -1,4 +1,4 @@
-// Owned objects of OpenSSL, its errors as text, and its files. Only sources include this header.
+// RAII wrappers, error text and PEM file readers for OpenSSL. Include this only from .cpp files.
 #pragma once
 
 #include <memory>
@@ -23,13 +23,13 @@ template <class T>
 using Owned = std::unique_ptr<T, Free>;
 
 struct AlternativeNames {
-  std::optional<PeerName> peer;  // nothing unless exactly one node is named
+  std::optional<PeerName> peer;  // set only if the certificate names exactly one node
   std::vector<std::string> hosts;
 };
 /// `certificate` may be null.
 AlternativeNames names_in(const X509* certificate);
 
-/// The cause of this thread's last failure. Clears the thread's errors.
+/// Returns the reason for this thread's last OpenSSL failure, and clears its error queue.
 std::string take_error();
 
 /// All certificates in a PEM file, at least one.

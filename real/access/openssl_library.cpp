@@ -34,12 +34,12 @@ Result<void> load() {
   Library& library = the_library();
   const std::lock_guard lock{library.loading};
   if (library.is_loaded) return {};
-  // libssl loads libcrypto. Both stay until the program ends.
+  // libssl pulls in libcrypto. Neither is ever unloaded.
   void* const handle = ::dlopen("libssl.so." OPENSSL_MSTR(OPENSSL_SHLIB_VERSION), RTLD_NOW);
   for (std::size_t at = 0; at < kSymbolNames.size(); ++at) {
     library.addresses[at] = handle != nullptr ? ::dlsym(handle, kSymbolNames[at]) : nullptr;
     if (library.addresses[at] != nullptr) continue;
-    const std::string why = ::dlerror();  // NOLINT(concurrency-mt-unsafe): it is this thread's.
+    const std::string why = ::dlerror();  // NOLINT(concurrency-mt-unsafe): it is thread-local.
     return lasting_failure("TLS and passwords need OpenSSL 3 (on Debian: libssl3): " + why);
   }
   library.is_loaded = true;

@@ -1,8 +1,8 @@
-// Loads the machine's OpenSSL when TLS or a password needs it. Linking it would add milliseconds to
-// each start of the program.
+// Loads the system's OpenSSL with dlopen() when TLS or a password first needs it. Linking against
+// it would add milliseconds to every program start.
 //
-// In snowflk::real, each name of the list hides OpenSSL's function, also from OpenSSL's macros. So
-// calls look as usual, and the linker reports a function that the list lacks.
+// Within snowflk::real, a wrapper shadows each OpenSSL function listed below, including in
+// OpenSSL's macros. Calls look as usual, and calling an unlisted function is a link error.
 #pragma once
 
 #include <openssl/err.h>
@@ -51,11 +51,11 @@
 namespace snowflk::real {
 namespace openssl {
 
-/// Does nothing once it has succeeded. Any thread may call it.
+/// Loads the library. Thread-safe, and a no-op after the first success.
 Result<void> load();
 
 #define SNOWFLK_ENUMERATOR(name) name,
-// NOLINTNEXTLINE(readability-identifier-naming): OpenSSL gives the names.
+// NOLINTNEXTLINE(readability-identifier-naming): these are OpenSSL names.
 enum class Symbol : u8 { SNOWFLK_OPENSSL_FUNCTIONS(SNOWFLK_ENUMERATOR) };
 #undef SNOWFLK_ENUMERATOR
 
@@ -65,13 +65,13 @@ void* address_of(Symbol symbol);
 template <class Pointer>
 struct Function {
   Symbol symbol;
-  // NOLINTNEXTLINE(google-explicit-constructor): a call converts it.
+  // NOLINTNEXTLINE(google-explicit-constructor): the conversion makes the wrapper callable.
   operator Pointer() const { return reinterpret_cast<Pointer>(address_of(symbol)); }
 };
 
 }  // namespace openssl
 
-// NOLINTBEGIN(bugprone-macro-parentheses, readability-identifier-naming): OpenSSL gives the names.
+// NOLINTBEGIN(bugprone-macro-parentheses, readability-identifier-naming): these are OpenSSL names.
 #define SNOWFLK_FUNCTION(name) \
   inline constexpr openssl::Function<decltype(&::name)> name{openssl::Symbol::name};
 SNOWFLK_OPENSSL_FUNCTIONS(SNOWFLK_FUNCTION)

@@ -17,7 +17,7 @@ constexpr unsigned kHashCostMin = 10;
 constexpr unsigned kHashCostMax = 18;
 constexpr u64 kScryptBlocks = 8;
 
-/// Reads two digits for each byte, and returns the place behind them.
+/// Reads two hex digits per byte, and returns the position after them.
 const char* read_hex_digits(const char* at, std::span<u8> bytes) {
   for (u8& byte : bytes) {
     std::from_chars(at, at + 2, byte, 16);
@@ -45,6 +45,7 @@ Result<PasswordHash> PasswordHash::make(std::string_view password) {
 std::optional<PasswordHash> PasswordHash::parse(std::string_view text) {
   PasswordHash hash;
   if (text.size() != hash.text().size()) return std::nullopt;
+  // Fields have fixed widths: a two-digit cost, the salt and the hash, separated by colons.
   const char* const cost = text.data() + kHashScheme.size();
   std::from_chars(cost, cost + 2, hash.cost_);
   read_hex_digits(read_hex_digits(cost + 3, hash.salt_) + 1, hash.digest_);

@@ -1,4 +1,4 @@
-// Passwords, and their salted hashes by scrypt.
+// Password validation and salted scrypt hashes.
 #pragma once
 
 #include <array>
@@ -12,26 +12,27 @@
 namespace snowflk::real {
 
 inline constexpr std::size_t kPasswordBytesMax = 1024;
-/// A hash would ignore zero bytes at the end, so a password has none.
+/// NUL bytes are not allowed, because the hash would ignore trailing ones.
 inline bool is_password(std::string_view text) {
   return !text.empty() && text.size() <= kPasswordBytesMax && !text.contains('\0');
 }
 
 using PasswordDigest = std::array<u8, 32>;
-/// Its time does not depend on where they differ.
+/// Constant-time comparison.
 bool are_equal(const PasswordDigest& one, const PasswordDigest& other);
 
 class PasswordHash {
  public:
-  /// With a new salt.
+  /// Hashes `password` with a fresh random salt.
   static Result<PasswordHash> make(std::string_view password);
   /// Reads what text() has written: "scrypt:15:SALT:HASH".
   static std::optional<PasswordHash> parse(std::string_view text);
   [[nodiscard]] std::string text() const;
 
-  /// Takes about a tenth of a second, and 32 MiB.
+  /// Verifies `password`. Takes about 100 ms and 32 MiB.
   [[nodiscard]] bool accepts(std::string_view password) const;
-  /// Takes microseconds. It is equal for all passwords that accepts() takes, and is never stored.
+  /// A fast HMAC for caching successful logins. All passwords that accepts() allows have the same
+  /// digest. It is never written to disk.
   [[nodiscard]] PasswordDigest quick_digest(std::string_view password) const;
 
   friend auto operator<=>(const PasswordHash&, const PasswordHash&) = default;
@@ -44,7 +45,7 @@ class PasswordHash {
   PasswordDigest digest_{};
 };
 
-/// The first line of `text`, without its end. `origin` names the text in a failure.
+/// Returns the first line of `text` without its line ending. `origin` is for error messages.
 Result<std::string> password_in(std::string_view text, const std::string& origin);
 Result<std::string> read_password_file(const std::string& path);
 

@@ -1,4 +1,4 @@
-// The name by which a certificate says which node of which cluster holds it.
+// The identity in a node's certificate: a cluster id and a node id.
 #pragma once
 
 #include <optional>
@@ -15,7 +15,7 @@ struct PeerName {
   friend bool operator==(const PeerName&, const PeerName&) = default;
 };
 
-/// "urn:snowflk:cluster:7:node:2". It stands among the certificate's alternative names.
+/// The URI used as a subject alternative name, e.g. "urn:snowflk:cluster:7:node:2".
 std::string uri_of(PeerName name);
 /// Accepts only what uri_of() writes.
 std::optional<PeerName> parse_peer_name(std::string_view uri);

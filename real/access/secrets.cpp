@@ -16,7 +16,7 @@ Result<Users> read_users(const std::string& path) {
   return Users::parse(*text, path);
 }
 
-/// Refuses a certificate that the others would refuse, so that the mistake shows at this node.
+/// Rejects a certificate that peers would reject, so the error appears on the misconfigured node.
 Result<TlsContext> read_own_certificate(const Config& config) {
   auto context = TlsContext::load(config.tls);
   if (!context) return context;
@@ -39,7 +39,7 @@ Result<TlsContext> read_own_certificate(const Config& config) {
 }  // namespace
 
 Result<void> Secrets::read(const Config& config) {
-  // A pipe could stall the loop, and could not be read again.
+  // A pipe could block the event loop, and could not be read again on reload.
   for (const std::string& path :
        {config.users_file, config.tls.cert, config.tls.key, config.tls.ca}) {
     std::error_code unknown;

@@ -1,4 +1,5 @@
-// The users and the certificates that a configuration names, as they were last read.
+// A node's users and TLS certificates, loaded from the files named in its configuration. They can
+// be reloaded at run time, and a failed reload keeps the previous values.
 #pragma once
 
 #include <optional>
@@ -12,10 +13,10 @@ namespace snowflk::real {
 
 struct Secrets {
   Users users;
-  std::optional<TlsContext> tls;  // nothing: both ports are plain
-  i64 certificate_ends = 0;       // in seconds since 1970
+  std::optional<TlsContext> tls;  // nullopt if neither port uses TLS
+  i64 certificate_ends = 0;       // expiry, in Unix seconds
 
-  /// Reads the users, and the certificates. Whichever of the two fails stays as it was.
+  /// Loads the users and the certificates. If either fails to load, it keeps its previous value.
   Result<void> read(const Config& config);
   /// "3 users, and a certificate that ends at 2030-01-31T12:00:00Z"; empty if there are none.
   [[nodiscard]] std::string summary(const Config& config) const;
@@ -27,7 +28,7 @@ struct OpenPorts {
   bool peers = false;
   bool metrics = false;
 };
-/// A sentence for each of them that is not protected.
+/// Returns a warning for each reachable port that lacks authentication or encryption.
 std::vector<std::string> warnings_of(OpenPorts open, const Config& config, const Users& users);
 
 }  // namespace snowflk::real

@@ -70,7 +70,7 @@ Result<void> use_certificate(SSL_CTX* context, const TlsFiles& files) {
   return {};
 }
 
-/// An authority may get a certificate with new dates. It keeps its name and its key.
+/// Compares subject and public key only, because a CA certificate may be reissued with new dates.
 bool is_same_authority(const X509* a, const X509* b) {
   return X509_subject_name_cmp(a, b) == 0 &&
          EVP_PKEY_eq(X509_get0_pubkey(a), X509_get0_pubkey(b)) == 1;
@@ -79,7 +79,7 @@ bool is_same_authority(const X509* a, const X509* b) {
 bool expect_host(SSL* ssl, std::string host) {
   if (host.empty()) return true;
   if (X509_VERIFY_PARAM_set1_ip_asc(SSL_get0_param(ssl), host.c_str()) == 1) return true;
-  // Else a client's certificate could pass for a host by its common name.
+  // Otherwise a client certificate could impersonate a host through its common name.
   SSL_set_hostflags(ssl, X509_CHECK_FLAG_NEVER_CHECK_SUBJECT);
   return SSL_set1_host(ssl, host.c_str()) == 1 &&
          SSL_ctrl(ssl, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name, host.data()) == 1;
@@ -95,12 +95,12 @@ Result<TlsContext> TlsContext::load(const TlsFiles& files) {
   if (context == nullptr) return lasting_failure("cannot set TLS up: " + openssl::take_error());
   TlsContext loaded;
   loaded.context_.reset(context, SSL_CTX_free);
-  // The system's configuration may ask for more.
+  // Keep a higher minimum version if the system configuration sets one.
   if (SSL_CTX_get_min_proto_version(context) < TLS1_2_VERSION) {
     SSL_CTX_set_min_proto_version(context, TLS1_2_VERSION);
   }
   SSL_CTX_set_cipher_list(context, "ECDHE+AESGCM:ECDHE+CHACHA20");
-  // No session is resumed, so each connection is judged by the present authorities.
+  // Disable session resumption, so every connection is verified against the current CAs.
   SSL_CTX_set_options(context, SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_TICKET);
   SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
   SSL_CTX_set_num_tickets(context, 0);
@@ -127,7 +127,7 @@ i64 TlsContext::ends() const {
 
 std::string TlsContext::why_untrusted() const {
   for (const int purpose : {X509_PURPOSE_SSL_SERVER, X509_PURPOSE_SSL_CLIENT}) {
-    if (purpose == X509_PURPOSE_SSL_SERVER && !name()) continue;  // It is a client's.
+    if (purpose == X509_PURPOSE_SSL_SERVER && !name()) continue;  // client certificate
     const int error = X509_STORE_CTX_get_error(verify_own(context_.get(), purpose).get());
     if (error == X509_V_ERR_INVALID_PURPOSE) return "it needs the usages serverAuth and clientAuth";
     if (error != X509_V_OK) return X509_verify_cert_error_string(error);
@@ -237,7 +237,7 @@ std::optional<PeerName> TlsSession::peer() const {
   return openssl::names_in(SSL_get0_peer_certificate(ssl_)).peer;
 }
 
-// This checks no signature again, because the loop asks it for each of its connections.
+// Does not re-verify signatures, because the event loop calls this for every connection.
 bool TlsSession::is_distrusted_by(const TlsContext& context) const {
   const auto* chain = established_ ? SSL_get0_verified_chain(ssl_) : nullptr;
   if (sk_X509_num(chain) <= 0) return false;

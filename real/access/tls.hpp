@@ -1,4 +1,5 @@
-// TLS from OpenSSL. A session turns bytes into other bytes, and its owner does all I/O.
+// A sans-IO wrapper around OpenSSL's TLS: a session only transforms buffers, and the caller does
+// all socket I/O.
 #pragma once
 
 #include <memory>
@@ -15,20 +16,20 @@ struct ssl_st;
 
 namespace snowflk::real {
 
-/// The first byte that a client of TLS sends. No frame and no command begins with it.
+/// The first byte of a TLS handshake. No peer frame or Redis command starts with it.
 inline constexpr std::byte kTlsFirstByte{0x16};
 
-/// A certificate with its key, and the trusted authorities. Copies share them, also among threads.
+/// A certificate, its key and the trusted CAs. Copies share state and may be used on any thread.
 class TlsContext {
  public:
-  /// Without `files.ca`, it trusts the authorities of the machine. A client needs no certificate.
+  /// Without `files.ca`, the system's CAs are trusted. A certificate is optional for clients.
   static Result<TlsContext> load(const TlsFiles& files);
 
-  // These three require a certificate.
+  // The next three methods require that a certificate was loaded.
   [[nodiscard]] std::optional<PeerName> name() const;
-  /// When its certificate ends, or one that has signed it, in seconds since 1970.
+  /// The earliest expiry in the certificate chain, in Unix seconds.
   [[nodiscard]] i64 ends() const;
-  /// Why a peer with the same authorities would refuse its certificate now; empty: it would not.
+  /// Why a peer with the same CAs would reject this certificate now. Empty if it is valid.
   [[nodiscard]] std::string why_untrusted() const;
 
   friend bool operator==(const TlsContext&, const TlsContext&) = default;
@@ -41,8 +42,8 @@ class TlsContext {
 
 struct TlsRole {
   bool is_client = false;
-  bool needs_certificate = true;  // of the other end
-  std::string host{};             // which that certificate must name; empty: any
+  bool needs_certificate = true;  // the remote side must present a certificate
+  std::string host{};             // host name to verify; empty accepts any
 };
 
 class TlsSession {
@@ -54,20 +55,20 @@ class TlsSession {
   TlsSession& operator=(const TlsSession&) = delete;
   ~TlsSession();
 
-  // These append to `wire` what must be sent to the other end.
-  /// Takes all of `received`, and appends the data in it to `data`. A client's first call begins
-  /// the handshake. False: the other end has closed the session, or there is a failure().
+  // The next three methods append outgoing TLS records to `wire`.
+  /// Consumes all of `received` and appends the plaintext to `data`. A client's first call starts
+  /// the handshake. Returns false if the remote side closed the session, or on failure().
   bool decrypt(Bytes received, Buffer& data, Buffer& wire);
-  /// False: there is a failure(). REQUIRES: is_established(), and `data` is not empty.
+  /// Returns false on failure(). REQUIRES: is_established(), and `data` is not empty.
   bool encrypt(Bytes data, Buffer& wire);
   void close(Buffer& wire);
 
   [[nodiscard]] bool is_established() const { return established_; }
-  /// A sentence; empty: nothing has failed.
+  /// The error message, or empty if nothing has failed.
   [[nodiscard]] const std::string& failure() const { return failure_; }
-  /// What the verified certificate of the other end names.
+  /// The node identity in the remote side's verified certificate.
   [[nodiscard]] std::optional<PeerName> peer() const;
-  /// Whether the other end has shown a certificate of an authority that `context` lacks.
+  /// Whether the remote side presented a certificate whose root CA `context` does not trust.
   [[nodiscard]] bool is_distrusted_by(const TlsContext& context) const;
 
  private:
@@ -75,8 +76,8 @@ class TlsSession {
   bool fail();
 
   ssl_st* ssl_;
-  Bytes received_;          // only during a call
-  Buffer* wire_ = nullptr;  // likewise
+  Bytes received_;          // input buffer, valid only during a call
+  Buffer* wire_ = nullptr;  // output buffer, valid only during a call
   bool established_ = false;
   std::string failure_;
 };

@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::string_view kNoPassword = "nopass";
 
-/// Nothing for an empty line or a comment.
+/// Parses one line of the users file. Returns nullopt for a blank line or a comment.
 std::expected<std::optional<User>, std::string_view> user_in(const std::string& line) {
   std::string name;
   std::string rights;
@@ -72,7 +72,7 @@ Result<Users> Users::parse(std::string_view text, const std::string& path) {
   for (const auto& [name, user] : users.by_name_) {
     users.digest_ = static_cast<u32>(hash64(as_bytes(user->line()), users.digest_));
   }
-  // A login cannot report that OpenSSL is missing, or may have no descriptor left to load it.
+  // Load OpenSSL now: a login could not report the error, and might be out of file descriptors.
   if (auto ready = openssl::load(); !ready) return std::unexpected{ready.error()};
   return users;
 }

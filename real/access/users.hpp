@@ -1,4 +1,4 @@
-// The users of a node, and their file. Each line has a name, the rights, and a password's hash.
+// User accounts and the users file. Each line has a name, an access level and a password hash.
 #pragma once
 
 #include <map>
@@ -12,7 +12,7 @@
 
 namespace snowflk::real {
 
-/// Each includes those before it.
+/// Access levels. Each level includes the lower ones.
 SNOWFLK_ENUM(Rights, read, write, admin);
 std::optional<Rights> parse_rights(std::string_view word);
 
@@ -27,25 +27,26 @@ struct User {
   Rights rights = Rights::admin;
   std::optional<PasswordHash> password{};
 
-  /// Its line of the file, without the end.
+  /// This user's line in the users file, without a line ending.
   [[nodiscard]] std::string line() const;
 };
 using SharedUser = std::shared_ptr<const User>;
 
 class Users {
  public:
-  /// Those of a node without a file: everybody has all rights.
+  /// The default without a users file: everybody has admin rights.
   Users();
-  /// A failure says "PATH:LINE: what is wrong". It quotes nothing, because a wrong line may hold a
+  /// Errors have the form "PATH:LINE: message". They never quote the line, which might contain a
   /// password.
   static Result<Users> parse(std::string_view text, const std::string& path);
 
-  /// Null if there is none.
+  /// Returns null if there is no such user.
   [[nodiscard]] SharedUser find(std::string_view name) const;
-  /// The user of a new connection; null: it must log in.
+  /// The user that a new connection starts as, or null if clients must log in.
   [[nodiscard]] SharedUser anonymous() const;
   [[nodiscard]] std::size_t size() const { return by_name_.size(); }
-  /// Equal users, rights and hashes give equal digests. Without the salts it tells no password.
+  /// A hash of all users, rights and password hashes, for comparing nodes. Without the salts it
+  /// reveals no password.
   [[nodiscard]] u32 digest() const { return digest_; }
 
  private:

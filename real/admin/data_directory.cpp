@@ -13,8 +13,8 @@
 namespace snowflk::real {
 namespace {
 
-/// Raises the limit of open files. Returns how many a directory may keep open: a copy has two
-/// directories, and files that it writes.
+/// Raises the open file limit, and returns how many files one directory may keep open. A copy needs
+/// descriptors for two directories and for the files it writes.
 std::size_t open_file_budget() {
   rlimit limit{};
   if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return 0;
@@ -127,7 +127,7 @@ bitcask::Recovery DataDirectory::recover() {
   bitcask::Recovery recovery;
   recovery.start(options, found, {requests, events});
   while (!requests.reads().empty()) {
-    const bitcask::DiskRead next = requests.reads().front();  // It asks for one at a time.
+    const bitcask::DiskRead next = requests.reads().front();  // Recovery issues one read at a time.
     requests.clear();
     recovery.on_read(read(next.file, next.offset, next.length), {requests, events});
   }

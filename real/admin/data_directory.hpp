@@ -54,12 +54,12 @@ class DataDirectory {
     return true;
   }
 
-  /// The first read that failed with a system error. Conclusions since then may be wrong, so they
+  /// The first read that failed with a system error. Results obtained after it are unreliable and
   /// must not be reported as corruption.
   [[nodiscard]] const std::optional<AdminError>& failure() const { return failure_; }
 
   bitcask::MetaChoice meta();
-  /// Returns nothing if no ids file is intact.
+  /// Reads the members' directory ids. Returns nullopt if neither copy is intact.
   std::optional<bitcask::DirectoryIds> ids();
   /// The manifest that `meta` names. Returns nothing if it is corrupt or missing.
   std::optional<bitcask::Manifest> manifest(const bitcask::Meta& meta);

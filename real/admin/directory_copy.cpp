@@ -35,7 +35,7 @@ std::vector<bitcask::FileId> listed_files(const bitcask::Manifest& manifest,
 
 /// Moves from `directory` on success. The error names a file that is corrupt or missing.
 std::expected<CopySource, std::string> read_source(DataDirectory& directory) {
-  // This is read first, so that a running node cannot record a batch that the copy will lack.
+  // Read LOG_END first, so that a running node cannot record a batch that the copy will lack.
   const u64 id = directory.id();
   const auto recorded = directory.read(bitcask::kLogEndFile, 0, bitcask::kLogEndBytes);
   const bitcask::LogEndSlots log_end = bitcask::decode_log_end(recorded.value_or(Bytes{}), id);
@@ -76,7 +76,8 @@ u64 log_fingerprint(bitcask::Recovery& recovery, DataDirectory& directory) {
   return hash;
 }
 
-/// The last batch with data, for a directory without an id.
+/// Builds a LOG_END record for the last batch that is not a sync marker. The directory id is left
+/// 0.
 std::optional<bitcask::LogEndRecord> last_batch_of(const bitcask::Recovery& recovery) {
   const bitcask::LogJudgement& classes = recovery.judgement();
   for (auto kept = classes.kept.rbegin(); kept != classes.kept.rend(); ++kept) {
@@ -112,7 +113,7 @@ class Copier {
     verify(may_mark_corrupt());
     write_log_end({{last_batch_}}, 0);
     if (restore_ && !error_) finish_restore();
-    // A restore takes its default members from there.
+    // A restore reads its default member list from the ids files.
     if (!restore_ && source_.ids && !source_.ids->members.empty()) write_ids(*source_.ids);
     if (error_) return std::unexpected{*error_};
     return stats_;
@@ -143,8 +144,8 @@ class Copier {
     return decoded ? std::optional{decoded->header} : std::nullopt;
   }
 
-  /// Finds the last complete batch of a log that may grow. All bytes before its end stay as they
-  /// are. A backup does not grow, so all of it is copied and verified.
+  /// Finds the last complete batch of a log that may still be growing. The bytes up to its end are
+  /// immutable. A backup does not grow, so a restore copies and verifies all of it.
   void find_end() {
     if (restore_) return;
     const auto& rows = source_.manifest.segments;
@@ -180,7 +181,7 @@ class Copier {
     if (!read) fail_source(AdminError::io, "cannot read " + file_name(file));
     if (restore_) rewrite_header(file);
     perform(bitcask::Sync{.file = file});
-    files_.forget(bitcask::Unlink{.file = file});  // Closes it.
+    files_.forget(bitcask::Unlink{.file = file});  // only closes the descriptor
     stats_.files += 1;
     stats_.bytes += size;
   }
@@ -219,7 +220,7 @@ class Copier {
     perform(bitcask::SyncDirectory{});
   }
 
-  /// `directory`: the id that the copy has so far.
+  /// `directory` is the copy's directory id, or 0 if it has none yet.
   void write_log_end(const bitcask::LogEndSlots& records, u64 directory) {
     std::vector<std::byte> bytes(bitcask::kLogEndBytes);
     MutableBytes rest = bytes;
@@ -240,7 +241,7 @@ class Copier {
     return members.size() == 1 && source_.meta.format >= bitcask::kSizedFormat;
   }
 
-  /// Adds a hint that marks the keys whose values are corrupt in the source.
+  /// Adds a hint file that marks the keys whose values are corrupt in the source.
   void mark_corrupt_values() {
     bitcask::Manifest& manifest = source_.manifest;
     const SnapshotReport found = check_snapshot(manifest, source_.directory, RecordFilter::corrupt);
@@ -308,7 +309,7 @@ class Copier {
     ids.identity = restore_->identity;
     ids.begun = restore_->members.size() == 1;
     ids.as_of = stats_.last_index;
-    // An earlier format has no configurations, and its programs could not read this field.
+    // Older formats have no membership changes, and older releases cannot read this field.
     if (source_.meta.format >= node::meta_format_of(raft::kWholeRaftSince)) {
       ids.restored = stats_.last_index;
     }
@@ -327,11 +328,11 @@ class Copier {
   const Directory& to_;
   FileTable files_;
   const std::optional<RestoreTarget>& restore_;
-  std::map<bitcask::FileId, u64> ends_;  // of segments that may still grow
+  std::map<bitcask::FileId, u64> ends_;  // end offsets of segments that may still grow
   CopyStats stats_;
   std::optional<bitcask::LogEndRecord> last_batch_;
   u64 fingerprint_ = 0;
-  std::optional<AdminError> error_;  // the first
+  std::optional<AdminError> error_;  // the first error
 };
 
 /// The entries of `path`, except LOCK and lost+found.

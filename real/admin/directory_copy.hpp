@@ -1,7 +1,7 @@
-// Copies a data directory, also while its node runs.
+// Copies a data directory for backup or restore, even while its node is running.
 //
-// A node only appends, and only a manifest says which files count. So the files of one manifest, up
-// to the end of some batch, are what a crash at some moment could have left.
+// Data files are append-only, and the manifest alone determines which are live. Copying the files
+// of one manifest up to a batch boundary therefore gives a crash-consistent image.
 #pragma once
 
 #include <optional>
@@ -12,7 +12,7 @@
 
 namespace snowflk::real {
 
-/// The member of a new cluster for which a copy is made.
+/// The identity that a restored directory will have in its new cluster.
 struct RestoreTarget {
   bitcask::Identity identity;
   std::vector<NodeId> members;  // ascending
@@ -23,10 +23,10 @@ struct CopySource {
   DataDirectory directory;
   bitcask::Meta meta;
   bitcask::Manifest manifest;
-  std::optional<bitcask::DirectoryIds> ids;  // A backup has them only if the members have changed.
+  std::optional<bitcask::DirectoryIds> ids;  // Present in a backup only after a membership change.
   bitcask::LogEndSlots log_end;
 
-  /// As of the last change that the node has applied; ascending.
+  /// The members as of the last applied membership change, in ascending order.
   [[nodiscard]] std::vector<NodeId> members() const;
   static AdminResult<CopySource> open(const std::string& path, const AnyType* type);
 };

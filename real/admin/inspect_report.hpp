@@ -1,5 +1,5 @@
-// What `snowflk inspect` prints: each batch, file and record, its class, and the rule that decided
-// it.
+// The output of `snowflk inspect`: each batch, file and record, how recovery classifies it (intact,
+// torn, corrupt and so on), and the rule that applied.
 #pragma once
 
 #include <string>
@@ -9,7 +9,7 @@
 
 namespace snowflk::real {
 
-// `recovery` has finished, successfully or not. `classes` covers everything that it has read.
+// REQUIRES: `recovery` has finished, successfully or not, and `classes` covers all that it read.
 std::string inspect_as_json(bitcask::Recovery& recovery, const bitcask::LogJudgement& classes,
                             const SnapshotReport& snapshot = {});
 /// Returns several lines, without a trailing newline.

@@ -106,7 +106,7 @@ class SnapshotChecker {
                              .classification = size ? found : kMissingFile});
   }
 
-  /// Returns whether it is intact.
+  /// Returns whether the record is intact.
   bool check_record(bitcask::FileId file, const LiveRecord& live) {
     const auto place = bitcask::RecordLocation::unpack(live.place);
     const Bytes bytes = directory_.read(file, place.offset, place.length).value_or(Bytes{});
@@ -132,7 +132,7 @@ class SnapshotChecker {
   DataDirectory& directory_;
   RecordFilter filter_;
   bitcask::Keydir keys_{0, kShippedBounds.table_keys_max, entropy()};
-  std::map<u64, std::vector<LiveRecord>> live_;  // by the number of their file
+  std::map<u64, std::vector<LiveRecord>> live_;  // keyed by file number
   SnapshotReport report_;
 };
 

@@ -1,4 +1,5 @@
-// Checks the snapshot of a data directory: its hints, and the records that they name.
+// Verifies the snapshot in a data directory: its hint files and the records they point to. It does
+// not read dead records or the log after the snapshot.
 #pragma once
 
 #include <string>
@@ -11,17 +12,17 @@ namespace snowflk::real {
 struct SnapshotReport {
   struct Item {
     bitcask::FileId file;
-    u64 offset = 0;  // of a record
+    u64 offset = 0;  // set only for records
     u64 bytes = 0;
-    u64 count = 0;      // the rows of a hint; the live records of another file
-    std::string key{};  // of a record, with escapes
+    u64 count = 0;      // rows in a hint file, or live records in a data file
+    std::string key{};  // escaped; set only for records
     bitcask::Classification classification{};
   };
   u64 keys = 0;
   std::vector<Item> files;
   std::vector<Item> records;
-  std::vector<std::string> corrupt_keys;  // of the records that were read and are corrupt
-  std::vector<std::string> marked_keys;   // with escapes. Their values were corrupt, and are gone
+  std::vector<std::string> corrupt_keys;  // keys whose records failed verification
+  std::vector<std::string> marked_keys;   // escaped keys already marked as lost to corruption
   /// Error messages for the first corrupt hint and record. Empty if there is none.
   std::string hint_error;
   std::string record_error;

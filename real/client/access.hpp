@@ -1,4 +1,4 @@
-// What a client shows to a node, and whom it trusts.
+// A client's credentials and TLS settings.
 #pragma once
 
 #include <optional>
@@ -12,10 +12,10 @@ namespace snowflk::real {
 struct Access {
   std::string user{kDefaultUser};
   std::string password{};           // empty: the client does not log in
-  std::optional<TlsContext> tls{};  // nothing: it connects without TLS
+  std::optional<TlsContext> tls{};  // nullopt to connect without TLS
   friend bool operator==(const Access&, const Access&) = default;
 
-  /// Turns TLS on if that is `wanted`, or if one of the files is given.
+  /// Enables TLS if `wanted` is true or any of the files is given.
   Result<void> use_tls(bool wanted, const TlsFiles& files) {
     if (!wanted && files.cert.empty() && files.key.empty() && files.ca.empty()) return {};
     auto context = TlsContext::load(files);
@@ -25,7 +25,7 @@ struct Access {
   }
 };
 
-/// Whether this error says that the client lacks a password, a right, or TLS.
+/// Whether `error` means access denied: a missing login, permission or TLS.
 inline bool is_denial(std::string_view error) {
   return error.starts_with("NOAUTH ") || error.starts_with("NOPERM ") ||
          error.starts_with("DENIED ");

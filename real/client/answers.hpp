@@ -1,4 +1,4 @@
-// What Client and Node make of a node's reply.
+// Reply conversion and error classification shared by `Client` and `Node`.
 #pragma once
 
 #include <string_view>
@@ -11,13 +11,14 @@ namespace snowflk::real {
 
 Received received(wire::RespValue value);
 
-/// No reply of a user's type begins so in a session (core/machine/replica.cpp).
+/// Whether `error` means that the client session is no longer usable. Within a session, a
+/// user-defined type's errors never have these prefixes (see core/machine/replica.cpp).
 inline bool ends_session(std::string_view error) {
   return error.starts_with("NOSESSION ") || error.starts_with("OUTDATED ");
 }
 
-/// Whether a write goes without a session after this answer to the opening of one. The cluster has
-/// an older version then, or a full disk that still takes deletions.
+/// Whether to fall back to a sessionless write after opening a session failed with `error`. Either
+/// the cluster runs an older version, or its disk is full and accepts only deletions.
 inline bool has_no_sessions(std::string_view error) {
   return machine::kind_told_by(error) == machine::ErrorKind::command ||
          error.starts_with("MISCONF");

@@ -19,7 +19,7 @@ bool can_report(const Report& node) {
   return node.number("connected") != 0 && node.number("minor") >= wire::Report::kSince;
 }
 
-/// Drops what nodes have said longer ago than `age`. Returns whether all have said something since.
+/// Discards reports older than `age`. Returns true if every node that can report has a fresh one.
 bool keep_recent(std::vector<Report>& nodes, Duration age) {
   bool is_whole = true;
   for (Report& node : nodes) {
@@ -86,7 +86,7 @@ std::vector<NodeId> ClusterView::newcomers() const {
   return ids;
 }
 
-/// The node that was asked knows best how to reach another, and that one where it serves clients.
+/// Prefers the peer address known to the queried node, and the client address that `id` reports.
 std::optional<Member> ClusterView::addresses_of(NodeId id) const {
   const auto known = parse_addresses(id, of(id).text("address"));
   const auto own = parse_addresses(id, of(id).text("own_address"));
@@ -109,7 +109,7 @@ Result<wire::RespValue> ClusterContact::call(std::span<const std::string> words)
     client_ = std::move(*connected);
   }
   const std::vector<std::string_view> views{words.begin(), words.end()};
-  // A node answers this one at once, and the others only when a majority has.
+  // RAFT.STATUS is answered locally. Other commands wait for a quorum.
   auto answer = client_->call(views, words[0] == "RAFT.STATUS" ? kContactTimeout : kCallTimeout);
   if (!answer) return failed(answer.error());
   if (answer->is_error() && is_denial(answer->text)) {
@@ -138,7 +138,7 @@ Result<ClusterView> ClusterContact::ask(std::span<const std::string> words) {
   for (const wire::RespValue& item : std::span{answer->items}.subspan(2)) {
     view.nodes.emplace_back(item.text);
   }
-  // An address on the loopback of another machine may lead anywhere on this one.
+  // Check the cluster id: a remote member's loopback address may reach an unrelated local server.
   if (cluster_ == 0) cluster_ = view.cluster.number("cluster");
   if (cluster_ != view.cluster.number("cluster")) {
     return fail_at_node("it belongs to another cluster");
@@ -149,7 +149,8 @@ Result<ClusterView> ClusterContact::ask(std::span<const std::string> words) {
 Result<ClusterView> ClusterContact::look() {
   const Instant begun = monotonic_now();
   for (Duration pause = milliseconds(1);; pause = pause * 2) {
-    // The node measures the ages later than this, so no report from before `begun` passes.
+    // The node computes report ages after this point, so any report from before `begun` is
+    // discarded.
     const Duration passed = monotonic_now() - begun;
     auto view = ask(std::array<std::string, 1>{"RAFT.STATUS"});
     if (!view) return view;

@@ -15,41 +15,42 @@
 namespace snowflk::real {
 
 struct ClusterView {
-  std::string type;  // what it replicates (core/typed/description.hpp)
+  std::string type;  // describes the replicated type (core/typed/description.hpp)
   Report cluster;
   /// The members and the other connected nodes. One that has not answered has no `state`.
   std::vector<Report> nodes;
 
   /// Empty if the node that was asked does not know `id`.
   [[nodiscard]] const Report& of(NodeId id) const;
-  /// Null: no node that has answered leads.
+  /// Returns null if no responding node is the leader.
   [[nodiscard]] const Report* leader() const;
   /// The leader; or else the node with the latest configuration.
   [[nodiscard]] const Report& best_informed() const;
   [[nodiscard]] std::vector<NodeId> members() const;
   /// The reports of the members, except that of `id`.
   [[nodiscard]] std::vector<Report> members_but(NodeId id) const;
-  /// The nodes that are no members, and wait to be added.
+  /// The joining nodes: connected non-members that are waiting to be added.
   [[nodiscard]] std::vector<NodeId> newcomers() const;
-  /// Where others reach `id`; nothing if that is not known.
+  /// The advertised addresses of `id`, or nullopt if unknown.
   [[nodiscard]] std::optional<Member> addresses_of(NodeId id) const;
 };
 
-/// Asks one node at a time, and can turn to the other members that it has learned of.
+/// An admin connection to one node at a time. It can fail over to the other members it discovers.
 class ClusterContact {
  public:
-  /// `first`: a node's address for clients.
+  /// `first` is the client address of any node.
   explicit ClusterContact(Address first, Access access = {})
       : addresses_{std::move(first)}, access_(std::move(access)) {}
-  /// Asks a node in this process, and never another one.
+  /// Sends a command to a node in this process. There is no failover in this mode.
   using Direct = std::function<Result<wire::RespValue>(std::span<const std::string> words)>;
   explicit ClusterContact(Direct direct) : addresses_(1), direct_(std::move(direct)) {}
 
-  /// What the nodes say now. It waits a moment for those that are connected.
+  /// Fetches the cluster's status, waiting briefly for fresh reports from all connected nodes.
   Result<ClusterView> look();
-  /// A number that no other newcomer gets from this node for a while.
+  /// Reserves a node id, which the contacted node will not offer to other joining nodes for a
+  /// while.
   Result<NodeId> take_number();
-  /// After a failure, the outcome is unknown. It is lasting if the node denies the access.
+  /// Sends a command. After a failure its outcome is unknown. Access denied is a permanent failure.
   Result<wire::RespValue> call(std::span<const std::string> words);
   Result<wire::RespValue> call(std::initializer_list<std::string> words) {
     return call(std::span{words.begin(), words.size()});
@@ -58,7 +59,7 @@ class ClusterContact {
 
  private:
   Result<ClusterView> ask(std::span<const std::string> words);
-  /// A failure that names the current node.
+  /// Returns a failure prefixed with the current node's address.
   [[nodiscard]] std::unexpected<Failure> fail_at_node(const std::string& why,
                                                       bool lasting = false) const {
     return fail(text_of(addresses_[at_]) + ": " + why, lasting);
@@ -70,7 +71,7 @@ class ClusterContact {
   Direct direct_;  // may be null
   std::size_t at_ = 0;
   std::optional<RespClient> client_;
-  u64 cluster_ = 0;  // as the first answer has it
+  u64 cluster_ = 0;  // cluster id from the first reply
 };
 
 /// The "name:value" lines of a reply to INFO.

@@ -14,16 +14,16 @@
 namespace snowflk::real {
 namespace {
 
-/// A script may start a newcomer right after the node that it asks.
+/// How long to retry. A script may start a joining node right after the node it contacts.
 constexpr Duration kJoinPatience = seconds(3);
 
-/// Given values stay. If they are not those of the directory, the node refuses it and says so.
+/// Explicit settings win. If they do not match the directory, the node reports that at startup.
 void take_identity(Config& config, const bitcask::Identity& identity) {
   if (!config.given("cluster_id")) config.options.cluster = identity.cluster;
   if (!config.given("node_id")) config.options.self = identity.node;
 }
 
-/// The name in the node's certificate counts as given.
+/// Treats the identity in the node's certificate as explicitly configured.
 void take_name(Config& config, PeerName name) {
   if (config.options.cluster.value == 0) config.options.cluster = name.cluster;
   if (!config.options.self.nobody()) return;
@@ -43,7 +43,7 @@ Result<void> check_own_address(const Config& config) {
       text_of(own)));
 }
 
-/// `own`: 0 if it is not known yet.
+/// `own` is this node's cluster id, or 0 if not yet known.
 Result<void> check_cluster(ClusterId own, const ClusterView& view) {
   const u64 cluster = view.cluster.number("cluster");
   if (own.value == 0 || own.value == cluster) return {};
@@ -58,7 +58,7 @@ Result<std::vector<Member>> members_in(const ClusterView& view, const Address& a
   std::vector<Member> members;
   for (const NodeId id : view.members()) {
     Member member = view.addresses_of(id).value_or(Member{.id = id, .address = {}});
-    // The node that was asked may only know that it listens at all its addresses.
+    // The queried node may know only its wildcard listen address. Use the host we reached it at.
     if (!member.address.given() && id == view.cluster.id("asked")) {
       const auto wide = parse_addresses(id, view.of(id).text("own_address"));
       if (wide) member.address = {.host = asked.host, .port = wide->address.port};
@@ -82,7 +82,8 @@ Result<void> take_cluster(Config& config, const ClusterView& view) {
   return {};
 }
 
-/// For a new directory. With the number of a member, it replaces a lost one.
+/// Chooses or validates the node id for a new data directory. Using an existing member's id means
+/// that this directory replaces a lost one.
 Result<void> take_number(Config& config, const ClusterView& view, ClusterContact& contact) {
   NodeId& self = config.options.self;
   if (view.of(self).number("connected") != 0) {
@@ -113,7 +114,7 @@ Result<void> take_number(Config& config, const ClusterView& view, ClusterContact
       "the number of a newcomer must be higher than {}, but it is {}", highest.value, self.value));
 }
 
-/// The query does not compare the replicated types, because each link to a peer does.
+/// The query does not compare the replicated types, because the peer handshake does.
 JoinQuery make_query(Config config, const Access& access) {
   config.options.type = nullptr;  // The query may outlive the type.
   return [config = std::move(config), access]() mutable -> Result<JoinAnswer> {
@@ -146,7 +147,7 @@ Result<void> ask_cluster(Config& config, const Access& access, bool is_new) {
   return learned;
 }
 
-/// For a node that cannot start without an answer.
+/// Used when the node cannot start without a reply from the cluster.
 Result<void> ask_with_retries(Config& config, const Access& access, bool is_new) {
   const Instant end = monotonic_now() + kJoinPatience;
   for (Duration backoff = milliseconds(25);; backoff = std::min(backoff * 2, milliseconds(400))) {

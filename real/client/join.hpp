@@ -1,4 +1,4 @@
-// What a node needs to know of its cluster before it starts, if `peers` does not say it.
+// Cluster discovery at startup, for a node whose `peers` setting does not list the initial members.
 #pragma once
 
 #include <string>
@@ -8,13 +8,13 @@
 
 namespace snowflk::real {
 
-/// Completes `config` from the data directory, and from the node at `config.join` if the directory
-/// does not know the members. It changes nothing on the disk. Sets `warning` if the node starts
-/// although it could not ask. The server then retries with `config.join_query`.
+/// Completes `config` from the data directory, or from the node at `config.join` if the directory
+/// has no member list. Writes nothing to disk. Sets `warning` if the query failed but the node can
+/// start anyway; the server then retries with `config.join_query`.
 Result<void> learn_of_cluster(Config& config, std::string& warning);
 
-/// The part of that which needs no other node: checks the node's address, takes its number from its
-/// certificate, and reads what it shows at `config.join`.
+/// The local part of joining: checks this node's address, takes its id from its certificate, and
+/// loads the credentials for `config.join`.
 Result<Access> prepare_to_join(Config& config);
 
 }  // namespace snowflk::real

@@ -28,9 +28,9 @@ constexpr std::string_view kClusterId = "cluster_id: ";
 constexpr std::string_view kJoin = "join: ";
 constexpr const char* kRemovedMark = ".removed";
 
-/// The id that an earlier demo gave the cluster in this directory, which may have been moved since.
-/// A new one is derived from the directory: it differs from that of another cluster that later gets
-/// one of our ports.
+/// Reuses the cluster id of an earlier demo in this directory, even if the directory has moved.
+/// Otherwise derives one from the path, so that another cluster that reuses our ports has a
+/// different id.
 u64 cluster_id(const LocalOptions& options, const LocalNode& node) {
   std::ifstream file{node.config};
   std::string line;
@@ -54,7 +54,7 @@ LocalNode node_in(const std::string& directory, std::size_t id) {
   return node;
 }
 
-/// Whether an earlier cluster in the directory has started this node as a newcomer.
+/// Whether an earlier run in this directory started the node with the `join` setting.
 bool has_joined(const LocalNode& node) {
   std::ifstream file{node.config};
   for (std::string line; std::getline(file, line);) {
@@ -63,8 +63,8 @@ bool has_joined(const LocalNode& node) {
   return false;
 }
 
-/// Binds a name for the port in the abstract namespace, which leaves no file behind. The socket
-/// takes no connections.
+/// Reserves `port` by binding an abstract Unix socket named after it, which leaves no file behind.
+/// The socket never listens.
 Result<Fd> claim_port(u16 port) {
   Fd fd{::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0)};
   sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};
@@ -125,7 +125,7 @@ Result<LocalCluster> LocalCluster::make(const LocalOptions& options) {
   }
   if (auto taken = cluster.take_ports(); !taken) return std::unexpected{taken.error()};
   cluster.cluster_id_ = cluster_id(options, nodes.front());
-  // Once the members have changed, `peers` no longer names the founders.
+  // After a membership change, `peers` no longer lists the initial members.
   const bool changed = std::ranges::any_of(
       nodes, [](const LocalNode& node) { return node.removed || has_joined(node); });
   const auto member = std::ranges::find(nodes, false, &LocalNode::removed);

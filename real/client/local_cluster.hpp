@@ -16,24 +16,24 @@
 namespace snowflk::real {
 
 struct LocalOptions {
-  std::string program;                   // the path of `snowflk`
-  std::string directory;                 // must exist; for configurations, logs and data
-  unsigned nodes = 3;                    // 1 to 9
-  u16 first_port = 7001;                 // uses free ports from here on
-  std::vector<std::string> extra_lines;  // for every node's configuration
-  bool journals = false;                 // whether each node keeps one
-  bool exact_ports = false;              // the first nodes' ports for clients follow first_port
-  std::vector<std::string> extra_words = {};  // for every node's command line
-  bool tls = false;  // The cluster makes certificates, and takes nothing but TLS.
+  std::string program;                        // the path of `snowflk`
+  std::string directory;                      // must exist; for configurations, logs and data
+  unsigned nodes = 3;                         // 1 to 9
+  u16 first_port = 7001;                      // uses free ports from here on
+  std::vector<std::string> extra_lines;       // appended to every node's configuration
+  bool journals = false;                      // whether nodes record their inputs for replay
+  bool exact_ports = false;                   // require consecutive client ports from first_port
+  std::vector<std::string> extra_words = {};  // extra command-line arguments for every node
+  bool tls = false;                           // generate certificates and require TLS
 };
 
-/// A port that was free, and that no other local cluster takes while this object lives. So a node
-/// gets its ports back after a restart, and clusters can start at the same moment.
+/// A free port, reserved against other local clusters for this object's lifetime. This lets a node
+/// reuse its ports after a restart, and lets clusters start concurrently.
 struct HeldPort {
   u16 port = 0;
   Fd claim;
 };
-/// The first such port from `first` on.
+/// Reserves the first free port at or above `first`.
 Result<HeldPort> hold_port(u16 first);
 
 struct LocalNode {
@@ -44,10 +44,10 @@ struct LocalNode {
   std::string log;        // path
   std::string data;       // path
   std::string journal;    // path
-  bool joins = false;     // It asks a member for its cluster, and never founds one.
-  bool removed = false;   // from the members
-  std::string authority;  // the path of its certificate; empty without TLS
-  Access access;          // for its clients
+  bool joins = false;     // joins an existing cluster instead of bootstrapping
+  bool removed = false;   // was removed from the cluster
+  std::string authority;  // path of the CA certificate; empty without TLS
+  Access access;          // credentials for connecting to this node
   std::optional<Process> process;
 
   [[nodiscard]] bool running() { return process && process->running(); }
@@ -56,17 +56,17 @@ struct LocalNode {
 class LocalCluster {
  public:
   /// Locks the directory against other clusters and writes the configurations. Starts no node.
-  /// Nodes that were added or removed in this directory before stay so.
+  /// Membership changes from earlier runs in this directory are preserved.
   static Result<LocalCluster> make(const LocalOptions& options);
 
   /// Starts a node that is not running. Bootstraps it if it has no data directory yet.
   Result<void> start(LocalNode& node);
   Result<void> start_all();
-  /// A further node, which does not run yet. Earlier references to nodes become invalid.
+  /// Adds a node without starting it. Invalidates references to other nodes.
   Result<LocalNode*> add();
-  /// Starts a node from add() as a newcomer, which asks the member with the client port `at`.
+  /// Starts a node returned by add(). It joins through the member whose client port is `at`.
   Result<void> join(LocalNode& node, u16 at);
-  /// Kills a node that is no member any more. It never starts again.
+  /// Kills a node that was removed from the cluster, and marks it so that it is never restarted.
   void retire(LocalNode& node);
   /// Asks all nodes to stop, and kills those that still run after `milliseconds`.
   void stop_all(int milliseconds);
@@ -94,7 +94,7 @@ class LocalCluster {
   [[nodiscard]] std::string certificates() const { return options_.directory + "/demo-certs"; }
 
   LocalOptions options_;
-  Fd lock_;  // on the directory; the kernel releases it when we exit
+  Fd lock_;  // directory lock; the kernel releases it on exit
   u64 cluster_id_ = 0;
   std::vector<HeldPort> ports_;
   std::vector<LocalNode> nodes_;

@@ -17,11 +17,11 @@ namespace snowflk::real {
 namespace {
 
 constexpr Duration kStepPause = milliseconds(20);
-constexpr u64 kTransfersMax = 3;  // Writes wait during each.
+constexpr u64 kTransfersMax = 3;  // Each leadership transfer blocks writes.
 
 using StepKind = NextStep::Kind;
 
-// ---- Carrying out steps ------------------------------------------------------------------------
+// ---- Executing steps -------------------------------------------------------------------------
 
 NextStep step_after_error(const std::string& error, ClusterContact& contact) {
   const std::string why = error.substr(error.find(' ') + 1);
@@ -67,7 +67,7 @@ class StepPatience {
  public:
   explicit StepPatience(Duration timeout) : timeout_(timeout) {}
 
-  /// Nothing: the command goes on after `step`.
+  /// Returns the failure that aborts the command after `step`, or nullopt to continue.
   std::optional<Failure> end_after(const NextStep& step) {
     const Instant now = monotonic_now();
     if (step.kind == StepKind::refuse) return Failure{step.text, true};
@@ -92,19 +92,19 @@ class StepPatience {
   Duration timeout_;
   u64 progress_ = 0;
   Instant moved_ = monotonic_now();
-  Instant doubted_ = kNever;  // since when
+  Instant doubted_ = kNever;  // when the current run of tentative rejections began
 };
 
-// ---- Changes of the members --------------------------------------------------------------------
+// ---- Membership changes ----------------------------------------------------------------------
 
-/// Those of `ids` that the list `name` of `leader` has, or lacks.
+/// Keeps the `ids` that are in the leader's list `name` (if `listed`) or not in it (otherwise).
 std::vector<NodeId> those_listed(std::vector<NodeId> ids, const Report& leader,
                                  std::string_view name, bool listed) {
   std::erase_if(ids, [&](NodeId id) { return leader.lists(name, id) != listed; });
   return ids;
 }
 
-/// Nothing: all of `added` can be added.
+/// Returns a rejection, or nullopt if all nodes in `added` can be added.
 std::optional<NextStep> doubt_newcomers(const std::vector<NodeId>& added, const ClusterView& view,
                                         NodeId highest) {
   if (added.front() <= highest) {
@@ -132,8 +132,8 @@ std::optional<NextStep> doubt_newcomers(const std::vector<NodeId>& added, const 
   return std::nullopt;
 }
 
-/// Nothing: none of `others` has the address at which peers are to reach `member`. Its address for
-/// clients may be that of another, such as the loopback of each machine.
+/// Returns a rejection if one of `others` already uses the peer address of `member`. Client
+/// addresses may coincide, e.g. when each machine uses loopback.
 std::optional<NextStep> refuse_taken(const Member& member, const std::vector<NodeId>& others,
                                      const ClusterView& view) {
   for (const NodeId id : others) {
@@ -147,14 +147,14 @@ std::optional<NextStep> refuse_taken(const Member& member, const std::vector<Nod
   return std::nullopt;
 }
 
-/// The founders get their addresses in the same change, so that later members can reach them.
+/// The same change records the initial members' addresses, so that later members can reach them.
 NextStep add_learners(const std::vector<NodeId>& added, const std::vector<NodeId>& removed,
                       const ClusterView& view, const Report& leader) {
   if (auto doubt = doubt_newcomers(added, view, leader.id("highest"))) return *std::move(doubt);
   NextStep step{StepKind::send, "added as a learner: " + node::text_of(added), {"RAFT.CHANGE"}};
   std::vector<NodeId> ids = leader.ids("without_address");
   ids.insert(ids.end(), added.begin(), added.end());
-  // A newcomer may take over the address of a member that it replaces.
+  // A joining node may take over the address of a member that it replaces.
   std::vector<NodeId> staying = leader.ids("members");
   std::erase_if(staying, [&](NodeId id) { return std::ranges::binary_search(removed, id); });
   for (const NodeId id : ids) {
@@ -198,7 +198,8 @@ NextStep change_voters(const std::vector<NodeId>& promoted, const std::vector<No
   return step;
 }
 
-/// A number below the highest may be that of a member that this command has removed before.
+/// Returns an id in `wanted` that is not a member, if any. Ids to remove are accepted up to the
+/// highest ever used, because an earlier run of this command may have removed them.
 NodeId unknown_member(const WantedMembers& wanted, const Report& leader) {
   for (const NodeId id : wanted.removed) {
     if (id > leader.id("highest")) return id;

@@ -1,7 +1,7 @@
-// Brings a running cluster to the members, or to the leader, that an operator wants.
+// Drives a running cluster to the membership or the leader that an operator asks for.
 //
-// Each step follows from what the cluster says at that moment. So a command can be repeated after a
-// crash, and goes on under another leader.
+// This is a reconciliation loop: each step is computed from the cluster's current status. A command
+// can therefore be rerun after a crash, and continues across leader changes.
 #pragma once
 
 #include <functional>
@@ -20,39 +20,40 @@ struct NextStep {
     done,
     send,
     wait,
-    doubt,  // It is refused if that lasts: a node may just be starting, or a leader be new.
+    // Rejected if the condition persists. A node may just be starting, or the leader be new.
+    doubt,
     refuse,
     fail,
   };
   Kind kind;
-  std::string text;                  // of send: what to print once it is accepted
-  std::vector<std::string> words{};  // of send
-  u64 progress = 0;                  // of wait: it changes while the wait leads somewhere
+  std::string text;                  // message to print; for `send`, once it is accepted
+  std::vector<std::string> words{};  // for `send`: the command and its arguments
+  u64 progress = 0;                  // for `wait`: a value that changes while there is progress
 };
 
-/// `accepted`: how many of its commands the cluster has accepted.
+/// Computes the next step. `accepted` counts the plan's commands that the cluster has accepted.
 using Planner = std::function<NextStep(const ClusterView&, const Report& leader, u64 accepted)>;
 
-/// All lists are ascending.
+/// The requested membership change. All lists are in ascending order.
 struct WantedMembers {
   std::vector<NodeId> added{};  // They become learners first.
   std::vector<NodeId> promoted{};
   std::vector<NodeId> removed{};  // in the same change as the promotions
   std::optional<Member> moved{};
-  bool allows_weaker = false;  // A newcomer may guard less than the members.
+  bool allows_weaker = false;  // Admit nodes whose security settings are weaker than the members'.
 };
 
-/// Why `id` guards too little to be admitted; nothing if it does not.
+/// Returns an error message if the security settings of `id` are weaker than the members'.
 std::optional<std::string> why_too_weak(NodeId id, const ClusterView& view);
 Planner plan_members(const WantedMembers& wanted);
-/// `target`: nobody if any other voter will do.
+/// Plans a leadership transfer. An unset `target` means any other voter.
 Planner plan_transfer(NodeId target);
-/// Nothing: `id` has applied the entry `index`.
+/// Returns a `wait` step, or nullopt once `id` has applied the entry at `index`.
 std::optional<NextStep> wait_for_member(NodeId id, u64 index, const ClusterView& view,
                                         const Report& leader);
 
-/// Takes the steps of `plan`, and shows each but the last. Returns the text of that one. The
-/// failure is lasting if the plan is refused. `timeout`: without progress.
+/// Executes `plan`, passing each step but the last to `show`, and returns the last step's message.
+/// Fails after `timeout` without progress. A rejected plan is a permanent failure.
 Result<std::string> follow_plan(ClusterContact& contact, Duration timeout, const Planner& plan,
                                 const std::function<void(const NextStep&)>& show);
 

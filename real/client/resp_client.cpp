@@ -59,7 +59,7 @@ Result<void> RespClient::log_in(const Access& access, Duration timeout) {
   const auto answer = call({"AUTH", access.user, access.password}, timeout);
   if (!answer) return std::unexpected{answer.error()};
   if (!answer->is_error()) return {};
-  // Another kind of server may quote the command in its error.
+  // Pass on only known errors: another kind of server might echo the password.
   if (answer->text.starts_with("WRONGPASS") || is_denial(answer->text)) {
     return lasting_failure(answer->text.substr(0, 200));
   }
@@ -93,7 +93,7 @@ Result<void> RespClient::receive(Instant end) {
   return {};
 }
 
-/// If the server has closed the session, the next receive() finds that.
+/// If the server has closed the TLS session, the next receive() detects it.
 Result<void> RespClient::decrypt(Bytes received, Instant end) {
   std::vector<std::byte> records;
   tls_->decrypt(received, input_.back(), records);

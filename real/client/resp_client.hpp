@@ -1,4 +1,4 @@
-// A client of a server, for our own commands and tests: one request, one answer, a time limit.
+// A blocking RESP client for the CLI and tests: one request at a time, each with a timeout.
 #pragma once
 
 #include <initializer_list>
@@ -17,8 +17,8 @@ namespace snowflk::real {
 
 class RespClient {
  public:
-  /// Connects to the first address of the host that accepts, and logs in. The failure is lasting
-  /// if a certificate or the password is refused.
+  /// Connects to the first address of the host that accepts, and logs in. A rejected certificate or
+  /// password is a permanent failure.
   static Result<RespClient> connect(const Address& address, Duration timeout,
                                     const Access& access = {});
   /// Tries `endpoints` in their order, each with an equal share of the time that is left.

@@ -1,4 +1,4 @@
-// The client of a user's type (snowflk/client.hpp).
+// The client for user-defined replicated types (snowflk/client.hpp).
 #include <algorithm>
 #include <array>
 #include <optional>
@@ -19,10 +19,11 @@ using Kind = wire::RespValue::Kind;
 using machine::ErrorKind;
 using real::ends_session;
 
-constexpr Duration kPause = milliseconds(50);  // before the next node is asked
+constexpr Duration kPause = milliseconds(50);  // delay before trying the next node
 
-/// The errors of servers that do not reserve their codes: at those, an error of the user's type can
-/// begin with the same word. These servers are released, so the texts never change.
+/// Error messages of older servers, which do not reserve their error prefixes. A user-defined type
+/// can use the same prefixes there, so the whole text is compared. These texts are released and
+/// must not change.
 constexpr auto kErrorsOfOlderServers = std::to_array<std::string_view>({
     "ABORTED another command was committed in its place",
     "BUSY snowflk proposal queue full",
@@ -54,8 +55,8 @@ real::Access access_with(const Credentials& given) {
   return access;
 }
 
-/// The type that a server names in INFO, as core/typed/description.hpp has it: in the newest
-/// version that `own` has too, or else in the oldest.
+/// Extracts the server's type description (core/typed/description.hpp) from INFO. Returns the
+/// newest version that `own` also has, or else the oldest.
 std::string type_in(const std::string& info, const AnyType& own) {
   std::vector<std::string> versions(1);
   for (std::size_t at = 0; at < info.size();) {
@@ -72,7 +73,7 @@ std::string type_in(const std::string& info, const AnyType& own) {
   return versions.back();
 }
 
-/// Goes round all addresses of all nodes. It looks a name up each time that it comes to it.
+/// Round-robin over all addresses of all nodes. Host names are resolved again on every pass.
 class NodeRound {
  public:
   explicit NodeRound(const std::vector<std::string>& addresses) {
@@ -100,18 +101,18 @@ class NodeRound {
  private:
   std::vector<real::Address> addresses_;
   std::size_t address_ = 0;
-  std::vector<real::Endpoint> endpoints_;  // of that address; empty before it is looked up
+  std::vector<real::Endpoint> endpoints_;  // of the current address; empty until it is resolved
   std::size_t endpoint_ = 0;
 };
 
-/// The time of one call, and the part of it that one silent node may take.
+/// The deadline of one call, and the timeout for each attempt within it.
 class CallTime {
  public:
   explicit CallTime(Duration timeout) : end_(real::monotonic_now() + timeout) {}
 
   [[nodiscard]] Duration left() const { return end_ - real::monotonic_now(); }
   [[nodiscard]] Duration turn() const { return std::min(turn_, left() / 2); }
-  /// All nodes may be slow, so the next one has twice as long if this one has used up its turn.
+  /// Doubles the per-attempt timeout if this attempt timed out, in case all nodes are slow.
   void end_turn(Instant begun) {
     if (real::monotonic_now() - begun >= turn_) turn_ = turn_ * 2;
   }
@@ -123,7 +124,7 @@ class CallTime {
 
 using NodeAnswer = real::Result<wire::RespValue>;
 
-/// The answer to a question about the node itself. An error counts as no answer.
+/// Converts an error reply into a failure.
 NodeAnswer without_error(NodeAnswer answer) {
   if (answer && answer->is_error()) return real::fail(answer->text);
   return answer;
@@ -131,14 +132,14 @@ NodeAnswer without_error(NodeAnswer answer) {
 
 using Request = std::span<const std::string_view>;
 
-/// In a session, the cluster carries a write out once, however often it is sent.
+/// Within a session, the cluster deduplicates retries, so a write executes at most once.
 struct ClientSession {
-  std::string id{};  // empty: there is none
-  u64 sequence = 1;  // of the present call
+  std::string id{};  // empty if no session is open
+  u64 sequence = 1;  // sequence number of the current call
   [[nodiscard]] bool is_open() const { return !id.empty(); }
 };
 
-/// Whether a node has refused SNOWFLK.CALL itself.
+/// Whether `error` means that the node or its cluster does not support SNOWFLK.CALL.
 bool knows_no_calls(std::string_view error) {
   return error.starts_with("ERR unknown command 'SNOWFLK.CALL'") ||
          error.starts_with("ERR not all members know this command");
@@ -152,10 +153,10 @@ struct AnyClient::State {
   Duration timeout;
   real::Access access;
   std::optional<real::RespClient> connection;
-  bool reserves_codes = false;  // as the node of `connection` has said
+  bool reserves_codes = false;  // the connected node reserves its error prefixes
   ClientSession session{};
 
-  /// How long to wait for an answer that another node could give as well.
+  /// The timeout for a request that can be retried on another node.
   [[nodiscard]] Duration wait(const CallTime& time) const {
     return nodes.has_one() ? time.left() : time.turn();
   }
@@ -181,12 +182,13 @@ struct AnyClient::State {
     return info;
   }
 
-  /// What the error says about the command that it answers.
+  /// Classifies `error`: the command failed, was not executed, or has an unknown outcome.
   ErrorKind kind_of(const std::string& error, const CallTime& time) {
     const ErrorKind told = machine::kind_told_by(error);
     if (reserves_codes) return told;
     if (std::ranges::find(kErrorsOfOlderServers, error) != kErrorsOfOlderServers.end()) return told;
-    // A damaged node adds its reason to this code, and has the same reason in INFO.
+    // A node with corrupt data appends a reason to this prefix, and reports the same reason in
+    // INFO.
     constexpr std::string_view kDamaged = "MISCONF ";
     if (!error.starts_with(kDamaged)) return ErrorKind::command;
     const auto info = without_error(connection->call({"INFO", "raft"}, time.left()));
@@ -206,8 +208,9 @@ struct AnyClient::State {
     return without_error(std::move(reply));
   }
 
-  /// Opens a session if there is none. A node answers that, or a PING, before it gets a write: it
-  /// may have been paused, or have closed the connection, since the last call.
+  /// Opens a session if there is none, or else sends PING. This checks that the node is alive
+  /// before it gets a write: since the last call it may have been paused or have closed the
+  /// connection.
   NodeAnswer prepare_write(const CallTime& time) {
     if (!connection) {
       if (auto info = connect(time); !info || session.is_open()) return info;
@@ -230,7 +233,7 @@ struct AnyClient::State {
     throw OutcomeUnknown{std::string{request.front()} + ": " + why};
   }
 
-  /// `doubt`: why an earlier attempt of this call may have been carried out; empty: none can.
+  /// `doubt` holds the error of an earlier attempt whose outcome is unknown, or is empty.
   NodeAnswer write_in_session(Request request, const CallTime& time, std::string& doubt) {
     const std::string sequence = std::to_string(session.sequence);
     std::vector<std::string_view> call{"SNOWFLK.CALL", session.id, sequence};
@@ -238,13 +241,13 @@ struct AnyClient::State {
     NodeAnswer reply = connection->call(call, wait(time));
     if (reply && !reply->is_error()) return reply;
     const std::string why = reply ? reply->text : reply.error().text;
-    // No node can log such a call, so an earlier attempt has done nothing either.
+    // No node can append a call this large to its log, so earlier attempts had no effect either.
     if (why == "ERR command is too large for a session") {
       return write_without_session(request, time);
     }
     const ErrorKind kind = reply ? machine::kind_told_by(why) : ErrorKind::unknown;
     if (kind == ErrorKind::unknown) doubt = why;
-    // The user may have lost the right since an attempt that was carried out.
+    // The permission may have been revoked after an earlier attempt was executed.
     if (!doubt.empty() && real::is_denial(why)) return real::fail(why);
     if (reply && ends_session(why)) {
       session = {};
@@ -266,7 +269,7 @@ struct AnyClient::State {
                              : write_without_session(request, time);
   }
 
-  /// Asks one node after the other. Each failure allows another attempt; all other ends throw.
+  /// Tries the nodes in turn until one replies. Throws on a timeout or a non-retryable error.
   wire::RespValue ask(const CommandShape& shape, Request request) {
     CallTime time{timeout};
     std::string why = "no node could be reached";
@@ -315,7 +318,7 @@ Received AnyClient::call(std::size_t command, const std::vector<std::string>& wo
   const CommandShape& shape = state_->type.commands()[command];
   std::vector<std::string_view> request{shape.name};
   request.insert(request.end(), words.begin(), words.end());
-  // However a call ends, the next one has another number.
+  // Every write gets a new sequence number, whatever the outcome of the previous one.
   if (!shape.reads) state_->session.sequence += 1;
   return real::received(state_->ask(shape, request));
 }

@@ -40,7 +40,7 @@ Wrong expect(bool holds, const std::string& what) {
 }
 Wrong expect_positive(Duration span) { return expect(span > Duration{0}, "a time longer than 0s"); }
 
-/// The host as it is written. `localhost` is both addresses of the loopback.
+/// Expands `localhost` to both loopback addresses. Other hosts are not resolved.
 std::vector<std::string> hosts_of(const Address& address) {
   if (address.host == "localhost") return {"127.0.0.1", "::1"};
   return {address.host};
@@ -164,7 +164,7 @@ std::vector<Rule> apply_rules(const Config& config) {
 Result<void> check_rules(const Config& config) {
   for (const auto& [key, wrong, related] : apply_rules(config)) {
     if (!wrong) continue;
-    // If the wrong value is a default, the given value of the other key is the one to change.
+    // If the invalid value is a default, point to where the related key was set.
     const auto origin = config.origins.find(config.given(key) ? key : related);
     const std::string where = origin == config.origins.end() ? "" : origin->second + ": ";
     const std::string found = key == "peers" ? "" : ", found '" + shown(config, key) + "'";
@@ -230,7 +230,7 @@ bool is_own_name(const Config& config, const std::string& host) {
 }
 
 Result<void> settle_tls(Config& config) {
-  // An unset variable in a script must not leave a node open.
+  // Reject empty paths: an unset shell variable must not disable authentication or TLS.
   for (const std::string key : {"users_file", "tls_cert", "tls_key", "tls_ca"}) {
     if (!config.given(key) || !shown(config, key).empty()) continue;
     return fail(config.origins.at(key) + ": " + key + ": expected a path, found nothing");

@@ -1,4 +1,4 @@
-// Reads and shows configuration values as text; each kind of value is handled once.
+// Parses and formats configuration values.
 #include <arpa/inet.h>
 #include <unistd.h>
 
@@ -36,8 +36,8 @@ std::string_view without_padding(std::string_view text) {
   return text.substr(std::min(text.find_first_not_of(kBlanks), text.size()));
 }
 
-/// Environment files, secrets and YAML blocks leave a line ending behind a value. The path of an
-/// existing file keeps it, so that a node never abandons a directory with such a name.
+/// Strips the trailing newline that environment files, secrets and YAML blocks leave. If the
+/// unstripped text is an existing path it is kept, so that a node never abandons such a directory.
 std::string_view without_line_ending(std::string_view text) {
   const std::string_view line = text.substr(0, text.find_last_not_of("\r\n") + 1);
   return line == text || ::access(std::string{text}.c_str(), F_OK) == 0 ? text : line;
@@ -123,7 +123,7 @@ std::string peers_text(const std::vector<Member>& members) {
 }  // namespace
 
 bool is_numeric(const std::string& host) {
-  in6_addr address{};  // large enough for both
+  in6_addr address{};  // large enough for IPv4 and IPv6
   return ::inet_pton(AF_INET, host.c_str(), &address) == 1 ||
          ::inet_pton(AF_INET6, host.c_str(), &address) == 1;
 }

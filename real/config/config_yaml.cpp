@@ -15,7 +15,7 @@
 namespace snowflk::real {
 namespace {
 
-/// A configuration nests no deeper than this: a list of maps of values.
+/// Nesting limit. A valid configuration needs only a list of maps inside the top-level map.
 constexpr std::size_t kDepthMax = 8;
 
 std::string place(std::string_view name, const YAML::Mark& mark) {
@@ -51,7 +51,7 @@ Result<void> for_each_pair(const YAML::Node& map, std::string_view name, Each&& 
   return {};
 }
 
-/// { id: 1, address: 127.0.0.1:7001, clients: 127.0.0.1:6379 } as
+/// Converts { id: 1, address: 127.0.0.1:7001, clients: 127.0.0.1:6379 } to
 /// "1=127.0.0.1:7001@127.0.0.1:6379".
 Result<std::string> member_text(const YAML::Node& node, std::string_view name) {
   static constexpr std::array<std::string_view, 3> kWords{"id", "address", "clients"};
@@ -98,7 +98,7 @@ Result<void> read_pair(Config& config, const std::string& word, const YAML::Node
   const auto key = std::ranges::find(keys(), word, &Key::name);
   if (key == keys().end()) return complain(name, at.Mark(), unknown_key(word));
   const bool members = std::holds_alternative<std::vector<Member>*>(key->slot(config));
-  // For a missing value, YAML reports the place of the next token. The key is the better place.
+  // For a missing value, yaml-cpp gives the position of the next token, so report the key's.
   if (value.IsNull()) return complain(name, at.Mark(), word + " has no value");
   if (members && value.IsSequence()) {
     config.origins.insert_or_assign(word, place(name, at.Mark()));
@@ -151,8 +151,8 @@ class Outline final : public YAML::EventHandler {
   std::size_t depth_ = 0;
 };
 
-/// Refuses a text that holds a second document. It looks for no third one: behind some malformed
-/// texts yaml-cpp finds documents without end.
+/// Rejects a second YAML document. It stops there, because on some malformed input yaml-cpp finds
+/// an endless sequence of documents.
 void require_one_document(const std::string& text) {
   std::istringstream stream{text};
   YAML::Parser parser{stream};
@@ -178,7 +178,7 @@ Result<void> read_document(Config& config, const std::string& text, std::string_
   }
 }
 
-/// Names what a copy from a web page has left in `text`. The parser's own message does not.
+/// Points out artifacts of pasting from a web page, which the parser's own error does not explain.
 std::string paste_hint(const std::string& text) {
   std::istringstream lines{text};
   std::string line;

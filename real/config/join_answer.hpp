@@ -1,4 +1,4 @@
-// What the node at `join` says about its cluster.
+// The cluster information that a joining node gets from the member at its `join` address.
 #pragma once
 
 #include <string>
@@ -10,9 +10,10 @@ namespace snowflk::real {
 
 struct JoinAnswer {
   std::vector<Member> members;
-  u64 directory = 0;  // of the connected node that has the asker's number; 0: there is none
+  // Directory id of the connected node with the requester's node id; 0 if there is none.
+  u64 directory = 0;
 
-  /// While a joining node is down, another one may get its number.
+  /// Fails if another node has this node's id, which can happen while a joining node is down.
   [[nodiscard]] Result<void> check_number(NodeId self, u64 own_directory) const {
     if (directory == 0 || directory == own_directory) return {};
     return lasting_failure("another node runs with number " + std::to_string(self.value) +

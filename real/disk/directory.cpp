@@ -22,7 +22,7 @@ namespace {
 constexpr const char* kRefusedMark = "REFUSED";
 constexpr mode_t kDirectoryMode = 0700;
 
-/// Makes a missing directory, and those above it. Appends each of them to `made`.
+/// Creates a directory and any missing parents, appending each new path to `made`.
 Result<void> make_directory(const std::filesystem::path& path, std::vector<std::string>& made) {
   const auto parent = path.parent_path();
   const auto make = [&] { return ::mkdir(path.c_str(), kDirectoryMode) == 0; };
@@ -34,7 +34,7 @@ Result<void> make_directory(const std::filesystem::path& path, std::vector<std::
   if (!is_made && errno == EEXIST) return {};
   if (!is_made) return fail_errno("make the directory " + path.native());
   made.push_back(path.native());
-  // If the name of the directory is lost, so is everything in it.
+  // Sync the parent: if the directory entry is lost, so is everything in the directory.
   const Fd above{::open(parent.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
   if (!above.open() || ::fsync(above.get()) != 0) {
     return fail_errno("make the directory " + path.native() + " durable");
@@ -42,7 +42,7 @@ Result<void> make_directory(const std::filesystem::path& path, std::vector<std::
   return {};
 }
 
-/// Whether `name` in the directory `path` is the journal, or one of its other files.
+/// Whether `name` in the directory `path` is the journal or one of its rotated or temporary files.
 bool is_of_journal(const std::string& path, const std::string& name,
                    const std::filesystem::path& journal) {
   if (journal.empty() || !(name + ".").starts_with(journal.filename().native() + ".")) return false;
@@ -58,7 +58,7 @@ Result<void> refuse_foreign(const std::string& path, const std::string& journal)
   std::string foreign;
   for (const std::string& name : *names) {
     if (bitcask::parse_file_name(name)) return {};
-    // An older lock, the type of an interrupted bootstrap, and a directory that file systems make.
+    // Allow a stale lock file, TYPE files from an interrupted bootstrap, and lost+found.
     const bool harmless =
         name == "LOCK" || name == "TYPE" || name == "TYPE.new" || name == "lost+found";
     if (harmless || is_of_journal(path, name, journal)) continue;
@@ -79,7 +79,7 @@ Result<void> read_if_there(const std::string& path, MutableBytes into) {
   return {};
 }
 
-/// Reads one file of ids into its part of `all`.
+/// Reads one of the two ids files into its slice of `all`.
 Result<void> read_ids_file(const std::string& directory, u64 file, MutableBytes all) {
   return read_if_there(path_of(directory, {bitcask::FileKind::ids, file}),
                        all.subspan(file * bitcask::kIdsFileBytes, bitcask::kIdsFileBytes));
@@ -101,7 +101,7 @@ Result<std::vector<std::string>> names_in(const std::string& path) {
 std::optional<bitcask::DirectoryIds> ids_in(const std::string& path) {
   std::vector<std::byte> bytes(bitcask::kIdsFiles * bitcask::kIdsFileBytes);
   for (u64 file = 0; file < bitcask::kIdsFiles; ++file) {
-    // A start reads them again, and reports a failure then.
+    // Startup reads these files again and reports any error then.
     std::ignore = read_ids_file(path, file, bytes);
   }
   return bitcask::decode_ids(bytes);
@@ -217,7 +217,7 @@ Result<std::vector<bitcask::FoundFile>> Directory::files() const {
   std::vector<bitcask::FoundFile> found;
   for (const std::string& name : *names) {
     const auto file = bitcask::parse_file_name(name);
-    if (!file) continue;  // Not a file of the log: LOCK, or somebody's notes.
+    if (!file) continue;  // Not a store file: LOCK, or something unrelated.
     struct stat status{};
     if (::fstatat(fd(), name.c_str(), &status, 0) != 0) {
       return fail_errno("look at " + path_of(path_, *file));
@@ -233,7 +233,7 @@ Result<BootFiles> Directory::boot_files() const {
   if (!found) return std::unexpected{found.error()};
   for (const bitcask::FoundFile& each : *found) {
     const Fd file{::openat(fd(), bitcask::file_name(each.file).c_str(), open_flags())};
-    // What the disk cannot read is judged by the node, which may have a copy.
+    // Leave media errors to recovery, which may have a second copy.
     if (file.open() || is_unreadable(errno)) continue;
     return fail_errno("open " + path_of(path_, each.file));
   }
@@ -243,8 +243,8 @@ Result<BootFiles> Directory::boot_files() const {
   return boot;
 }
 
-/// A node without ids takes a new one, and its cluster refuses it from then on. So a failed read
-/// ends the start, unless the other file has the ids.
+/// A node that finds no ids generates a new directory id, which its cluster then rejects for good.
+/// A read error therefore aborts startup unless the other copy is intact.
 Result<void> Directory::read_ids(BootFiles& into) const {
   into.ids.resize(bitcask::kIdsFiles * bitcask::kIdsFileBytes);
   for (u64 file = 0; file < bitcask::kIdsFiles; ++file) {

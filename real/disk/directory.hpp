@@ -1,4 +1,4 @@
-// A node's directory: its lock, and the files that a start finds in it.
+// A node's data directory: locking it, and listing its files at startup.
 #pragma once
 
 #include <optional>
@@ -15,21 +15,21 @@ namespace snowflk::real {
 /// This empty file marks a backup. It lacks later votes and entries, so no node may start on it.
 inline constexpr const char* kBackupMark = "BACKUP";
 
-/// What a node starts from.
+/// The directory contents that a node needs to boot.
 struct BootFiles {
   std::vector<bitcask::FoundFile> files;
-  std::vector<std::byte> ids;  // the contents of the files with the ids of the members' directories
-  std::string warning;         // the disk cannot read one of these, and the other one serves
+  std::vector<std::byte> ids;  // contents of both ids files, which hold the members' directory ids
+  std::string warning;         // set if one ids file is unreadable and the other is used
 };
 
-/// A directory that no other process can change while the value lives.
+/// A data directory, locked against other processes for this object's lifetime.
 class Directory {
  public:
-  /// Opens `path` and locks it. `create`: makes a missing directory durably, with those above it,
-  /// and refuses one that holds only foreign files; the files of `journal` are not foreign. If
-  /// another process uses the directory, waits up to `timeout` for its end: after a kill, the
-  /// kernel may take a while to finish its writes. The failure says in a sentence what is wrong: it
-  /// is missing, no directory, not permitted, or in use.
+  /// Opens and locks `path`. With `create`, durably creates it and any missing parents, and rejects
+  /// a directory that holds only unrelated files (other than those of `journal`). If another
+  /// process holds the lock, waits up to `timeout`: after a kill, the kernel may take a while to
+  /// finish that process's writes. Fails if the path is missing, not a directory, inaccessible or
+  /// in use.
   static Result<Directory> open(const std::string& path, bool create,
                                 Duration timeout = Duration{0}, const std::string& journal = {});
   /// Opens `path` without changing it. Other readers may have it open too, but no writer.
@@ -40,16 +40,17 @@ class Directory {
   [[nodiscard]] int open_flags() const;
   [[nodiscard]] int fd() const { return directory_.get(); }
   [[nodiscard]] const std::string& path() const { return path_; }
-  /// All files of the log here, in the order of their kinds and numbers.
+  /// The store's files in this directory, sorted by kind and number.
   [[nodiscard]] Result<std::vector<bitcask::FoundFile>> files() const;
-  /// Fails if the process may not open one of the files. So a start does not take such a
-  /// file for a lost one, and does not fail half way.
+  /// Fails if the process is not allowed to open one of the files, so that recovery neither
+  /// mistakes the file for a lost one nor fails halfway.
   [[nodiscard]] Result<BootFiles> boot_files() const;
-  /// Whether both files of the metadata are gone. A node that has started never removes them.
+  /// Whether both metadata files are missing. A node that has started never removes them.
   [[nodiscard]] bool lacks_metadata() const;
-  /// No node starts here again. The directory can still be read, and backed up.
+  /// Marks the directory as rejected by the cluster, so no node starts on it again. It can still be
+  /// inspected and backed up.
   [[nodiscard]] Result<void> mark_refused() const;
-  /// For a start that has failed: removes the lock and the empty directories that open() has made.
+  /// After a failed startup, removes the lock file and the empty directories that open() created.
   void undo_open() const;
 
  private:
@@ -61,23 +62,24 @@ class Directory {
   Fd directory_;
   Fd lock_;
   bool is_read_only_ = false;
-  std::vector<std::string> made_;  // paths, in the order in which they were made
+  std::vector<std::string> made_;  // paths that open() created, in order
 };
 
 /// The names of all entries of the directory `path`.
 Result<std::vector<std::string>> names_in(const std::string& path);
 
-/// The ids in the directory `path`, without its lock. Nothing if none can be read.
+/// Reads the directory ids stored in `path` without locking. Returns nullopt if they are
+/// unreadable.
 std::optional<bitcask::DirectoryIds> ids_in(const std::string& path);
 
-/// The same for the manifest that its metadata names.
+/// Reads the current manifest in `path` without locking. Returns nullopt if it is unreadable.
 std::optional<bitcask::Manifest> manifest_in(const std::string& path);
 
 /// Fails if the directory `path` has a file TYPE that cannot be read.
 Result<void> check_type_is_readable(const std::string& path);
 
-/// Takes a lock that another process may hold until it has ended. False, with errno: EWOULDBLOCK if
-/// it still does after `timeout`.
+/// Takes a flock, waiting up to `timeout` for another process to release it. On failure returns
+/// false and sets errno (EWOULDBLOCK for a timeout).
 bool take_lock(int fd, Duration timeout, bool shared = false);
 
 }  // namespace snowflk::real

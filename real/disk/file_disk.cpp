@@ -19,8 +19,8 @@ namespace {
 constexpr int kTriesAtFailure = 5;
 constexpr Duration kPauseAtFailure = milliseconds(20);
 
-/// Whether the read has failed for a reason that may pass, such as a lack of memory. The core does
-/// not hear of such a failure, so it cannot try again.
+/// Whether the read failed for a reason that may be transient, such as ENOMEM. Such failures are
+/// not reported to the core, so they must be retried here.
 bool may_pass(const ReadResult& result) {
   return !result.bytes && !is_unreadable(result.bytes.error().error);
 }
@@ -64,7 +64,7 @@ Result<std::unique_ptr<FileDisk>> FileDisk::start(const Directory& directory,
   return disk;
 }
 
-// One descriptor is left for the thread that reads, and one for the thread that syncs LOG_END.
+// Leaves one descriptor for the read thread and one for the thread that syncs LOG_END.
 FileDisk::FileDisk(const Directory& directory, Fd ready, std::size_t open_max)
     : directory_(directory),
       ready_(std::move(ready)),
@@ -93,7 +93,8 @@ void FileDisk::kick() {
   if (!gathered_.empty() || !gathered_reads_.empty()) {
     const std::lock_guard lock{mutex_};
     for (const auto& op : gathered_) {
-      // The last close of a removed file frees its blocks, which must not stall the loop.
+      // The last close of an unlinked file frees its blocks. Close ours first, so that the event
+      // loop does not pay for that.
       if (std::holds_alternative<bitcask::Unlink>(op.action)) reading_.forget(op.action);
       lanes_[at(op.lane)].push_back(op);
       unfinished_[at(op.lane)].push_back(op);
@@ -161,7 +162,7 @@ void FileDisk::run_operations() {
     lock.lock();
     if (std::holds_alternative<bitcask::Sync>(op.action)) sync_latency_.add(took);
     post(result_of(op, why_not));
-    // The core waits for the sync of a batch, and not for its write.
+    // The core waits only for a batch's sync, so skip the wakeup for its write.
     const bool sync_follows = &lane == &log && std::holds_alternative<bitcask::Write>(op.action) &&
                               !log.empty() &&
                               std::holds_alternative<bitcask::Sync>(log.front().action);
@@ -169,7 +170,7 @@ void FileDisk::run_operations() {
   }
 }
 
-/// Returns whether the third thread has taken `op`. REQUIRES: mutex_ is held.
+/// Hands a LOG_END sync to the sync thread, and returns true if it did. REQUIRES: mutex_ is held.
 bool FileDisk::delegate_sync(const bitcask::DiskOp& op, FileTable& files) {
   const auto* sync = std::get_if<bitcask::Sync>(&op.action);
   if (sync == nullptr || sync->file != bitcask::kLogEndFile) return false;
@@ -232,7 +233,8 @@ Result<std::vector<std::byte>> FileDisk::read_from_disk(const PendingRead& pendi
   return bytes;
 }
 
-/// REQUIRES: mutex_ is held. The last DiskDone of a lane includes those before it.
+/// Queues a result. DiskDone is cumulative, so consecutive ones of a lane are merged. REQUIRES:
+/// mutex_ is held.
 void FileDisk::post(DiskResult result) {
   auto* done = std::get_if<node::DiskDone>(&result);
   auto* before = results_.empty() ? nullptr : std::get_if<node::DiskDone>(&results_.back());
@@ -243,7 +245,7 @@ void FileDisk::post(DiskResult result) {
   }
 }
 
-/// The loop may run at once, and must not find the mutex locked.
+/// Releases the mutex while signalling, so that the event loop does not immediately block on it.
 void FileDisk::wake_loop(std::unique_lock<std::mutex>& lock) {
   if (std::exchange(has_rung_, true)) return;
   lock.unlock();

@@ -1,9 +1,12 @@
-// The disk of a server. One thread does the operations of all lanes. Reads come from the page cache
-// at once if they can, and otherwise from a second thread. A third one syncs LOG_END: that happens
-// every second and after every burst of writes, and the next batch must not wait for it.
+// Asynchronous disk I/O for the server, so that the event loop does not wait for the disk.
 //
-// The loop's thread submits, is woken through `ready_fd()`, and collects. The disk thread reads the
-// bytes of a Write in place: the core keeps them until their DiskDone.
+// One thread executes the operations of all lanes (the core's FIFO queues of disk operations).
+// Reads are served inline from the page cache if possible, and otherwise by a second thread. A
+// third thread syncs LOG_END: that happens every second and after every burst of writes, and must
+// not delay the next batch.
+//
+// The event loop submits operations, is woken through `ready_fd()`, and collects the results. The
+// bytes of a Write are not copied: the core keeps them alive until their DiskDone.
 #pragma once
 
 #include <condition_variable>
@@ -30,7 +33,7 @@ struct ReadResult {
 struct FailedOperation {
   node::DiskRefused refused;
   Failure failure;
-  bool is_probe = false;  // it only tries how much room there is
+  bool is_probe = false;  // the operation only probed for free space
 };
 
 using DiskResult = std::variant<node::DiskDone, FailedOperation, ReadResult>;
@@ -40,16 +43,16 @@ class FileDisk {
   static constexpr std::size_t kOpenMin = 16;
   static constexpr std::size_t kOpenMax = 384;
 
-  /// Has at most `open_max` files open. `directory` outlives the value. REQUIRES: open_max is at
-  /// least kOpenMin.
+  /// Starts the threads, which keep at most `open_max` files open. `directory` must outlive the
+  /// result. REQUIRES: open_max >= kOpenMin.
   static Result<std::unique_ptr<FileDisk>> start(const Directory& directory,
                                                  std::size_t open_max = kOpenMax);
-  /// Ends all threads. Operations that are not done by then may or may not happen.
+  /// Stops all threads. Pending operations may or may not be executed.
   ~FileDisk();
   FileDisk(const FileDisk&) = delete;
   FileDisk& operator=(const FileDisk&) = delete;
 
-  /// Readable while there are results to collect. The write of a batch waits for its sync.
+  /// Readable while there are results to collect. A batch's write is signalled only with its sync.
   [[nodiscard]] int ready_fd() const { return ready_.get(); }
 
   /// Queues `op` until the next kick().
@@ -57,9 +60,9 @@ class FileDisk {
   void submit(const bitcask::DiskRead& read);
   /// Hands the queued operations to the threads.
   void kick();
-  /// Appends all results so far to `results`, for each lane in its order.
+  /// Appends all available results to `results`, preserving the order within each lane.
   void collect(std::vector<DiskResult>& results);
-  /// How long the syncs of files have taken.
+  /// The histogram of file sync latencies.
   [[nodiscard]] Histogram sync_latency();
 
  private:
@@ -73,18 +76,18 @@ class FileDisk {
   void wake_loop(std::unique_lock<std::mutex>& lock);
   std::optional<ReadResult> read_from_cache(const bitcask::DiskRead& read);
 
-  /// A FIFO for few elements: taking the first one moves the others.
+  /// A FIFO for few elements: popping the front is O(n).
   template <class T>
   using Queue = std::vector<T>;
 
-  /// The operation in flight on the background lane, while the third thread has it.
+  /// A background sync that has been handed to the sync thread.
   struct DelegatedSync {
     bitcask::DiskOp op;
     FileTable files;
   };
   struct PendingRead {
     bitcask::DiskRead read;
-    std::weak_ptr<Fd> file;  // Reads that wait must not keep files open: there may be thousands.
+    std::weak_ptr<Fd> file;  // Weak, so that thousands of queued reads do not keep files open.
   };
   [[nodiscard]] Result<std::vector<std::byte>> read_from_disk(const PendingRead& pending) const;
 
@@ -92,7 +95,7 @@ class FileDisk {
   Fd ready_;
   std::size_t operations_open_max_;
 
-  // Only for the loop's thread:
+  // Used only by the event loop thread:
   FileTable reading_;
   std::vector<bitcask::DiskOp> gathered_;
   std::vector<PendingRead> gathered_reads_;
@@ -105,7 +108,7 @@ class FileDisk {
   std::condition_variable sync_work_;
   // Under mutex_:
   bool stopping_ = false;
-  bool has_rung_ = false;  // since the last collect()
+  bool has_rung_ = false;  // the event loop was woken since the last collect()
   Histogram sync_latency_;
   Queue<bitcask::DiskOp> lanes_[bitcask::kLaneCount];
   Queue<PendingRead> reads_;

@@ -16,7 +16,7 @@
 namespace snowflk::real {
 namespace {
 
-/// After so many small writes in a row, zeros are written ahead of them in a segment.
+/// After this many consecutive small writes to a segment, the space ahead of them is zero-filled.
 constexpr u64 kSmallWritesMin = 8;
 constexpr u64 kSmallWriteBytes = 8 << 10;
 constexpr u64 kZerosAheadBytes = 64 << 10;
@@ -68,9 +68,9 @@ void disable_copy_on_write(int fd) {
   ::ioctl(fd, FS_IOC_SETFLAGS, &flags);
 }
 
-/// On ext4, an allocation that fails takes all free space for a moment, also from other programs,
-/// so it is better not tried. XFS and btrfs refuse it as a whole. Their counters also omit files
-/// that were just removed, whose space an allocation does get.
+/// On ext4, a failing fallocate briefly takes all free space, even from other programs, so check
+/// first. XFS and btrfs fail atomically, and their free counts omit the space of recently removed
+/// files, so compare with their total size instead.
 bool cannot_fit(const struct statfs& disk, u64 size) {
   const bool frees_late = has_type(disk, XFS_SUPER_MAGIC) || has_type(disk, BTRFS_SUPER_MAGIC);
   const u64 blocks = frees_late ? disk.f_blocks : disk.f_bfree;
@@ -88,19 +88,19 @@ bool preallocate(int fd, u64 size, const struct statfs& disk) {
     result = ::fallocate(fd, 0, 0, static_cast<off_t>(size));
   } while (result != 0 && errno == EINTR);
   if (result == 0) return true;
-  // Not every file system can reserve space, but each can write zeros.
+  // Fall back to writing zeros if the file system does not support fallocate.
   return errno == EOPNOTSUPP && write_zeros(fd, 0, size);
 }
 
-/// Whether the file was unlinked. Asks for no timestamps: that would make the kernel keep finer
-/// ones, at a cost for each write.
+/// Whether the file was unlinked. Does not request timestamps, because the kernel would then switch
+/// to fine-grained ones, which slows every write.
 bool has_no_name(int fd) {
   struct statx status{};
   return ::statx(fd, "", AT_EMPTY_PATH, STATX_NLINK, &status) == 0 &&
          (status.stx_mask & STATX_NLINK) != 0 && status.stx_nlink == 0;
 }
 
-/// Describes `action` for people: "make data/seg-0000000000000001.log of 67108864 bytes".
+/// Describes `action` for an error message, e.g. "sync data/seg-0000000000000001.log".
 std::string describe_action(const std::string& directory, const bitcask::DiskAction& action) {
   const auto path = [&](bitcask::FileId file) { return path_of(directory, file); };
   const auto bytes = [](u64 count) { return std::to_string(count) + " bytes"; };
@@ -133,7 +133,7 @@ bitcask::DiskError disk_error_of(const Failure& failure) {
 }
 
 bool is_unreadable(int error) {
-  // File systems report a wrong checksum as EBADMSG, and other damage as EUCLEAN.
+  // File systems report a checksum mismatch as EBADMSG, and other corruption as EUCLEAN.
   return error == ENOENT || error == EIO || error == EBADMSG || error == EUCLEAN;
 }
 
@@ -174,7 +174,7 @@ std::shared_ptr<Fd> FileTable::open(bitcask::FileId file) {
   return taken == nullptr ? nullptr : taken->fd;
 }
 
-/// Null, with errno, if the file cannot be opened.
+/// Returns null and sets errno if the file cannot be opened.
 FileTable::OpenFile* FileTable::take(bitcask::FileId file, int flags) {
   auto known = open_.find(file);
   if (known == open_.end()) {
@@ -195,8 +195,8 @@ FileTable::OpenFile* FileTable::take(bitcask::FileId file, int flags) {
   return &known->second;
 }
 
-/// Files that wait for their sync go last: the kernel may forget a failed write of a file that
-/// nobody has open.
+/// Evicts the least recently used file. Unsynced files go last, because the kernel may forget a
+/// writeback error once nobody has the file open.
 void FileTable::close_one() {
   open_.erase(std::ranges::min_element(open_, {}, [](const auto& entry) {
     return std::pair{entry.second.unsynced, entry.second.used};
@@ -225,7 +225,7 @@ std::optional<FileTable> FileTable::share(bitcask::FileId file) {
 
 bool FileTable::create(const bitcask::Create& create) {
   forget(create);
-  // An empty reserve records that the disk is full, so a failed attempt to refill it must leave it.
+  // An empty reserve file records that the disk is full, so keep the file if refilling it fails.
   const bool refills =
       create.file.kind == bitcask::FileKind::reserve &&
       ::faccessat(directory_.fd(), bitcask::file_name(create.file).c_str(), F_OK, 0) == 0;
@@ -242,7 +242,7 @@ bool FileTable::create(const bitcask::Create& create) {
   }
   if (preallocate(fd, create.size, disk)) return true;
   const int error = errno;
-  // A part of a file would only take up space.
+  // A partially allocated file would only waste space.
   if (!refills || ::ftruncate(fd, 0) != 0) unlink({.file = create.file});
   errno = error;
   return false;
@@ -255,9 +255,9 @@ bool FileTable::write(const bitcask::Write& write) {
   const u64 end = write.offset + write.bytes.size();
   u64 zeros_end = end;
   file->small_writes = write.bytes.size() <= kSmallWriteBytes ? file->small_writes + 1 : 0;
-  // The sync of a block that was only reserved must also store the file's map of blocks, and takes
-  // twice as long. With zeros ahead, many small batches share one such sync. A copy-on-write file
-  // system gets none: they would use up the reservation, which covers only the first write.
+  // The first sync of a preallocated block must also persist the extent map, which takes twice as
+  // long. Zero-filling ahead lets many small batches share that cost. It is skipped on
+  // copy-on-write file systems, where preallocation covers only the first write.
   if (end > file->unwritten_from && file->small_writes >= kSmallWritesMin) {
     zeros_end = std::clamp(file->unwritten_end, end, end + kZerosAheadBytes);
   }

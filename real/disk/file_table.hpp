@@ -17,17 +17,17 @@
 
 namespace snowflk::real {
 
-/// The files have what clients wrote, so only their owner may read them.
+/// The files contain client data, so only their owner may read them.
 inline constexpr mode_t kFileMode = 0600;
 
 std::string path_of(const std::string& directory, bitcask::FileId file);
 
-/// What the core is told of a failed operation.
+/// Maps a failed system call to the error that is reported to the core.
 bitcask::DiskError disk_error_of(const Failure& failure);
 
-/// Whether the errno of a failed read says that the bytes cannot be had: the file is gone, or the
-/// disk cannot read it. Only then is the core told. Any other errno, such as EACCES or EMFILE, says
-/// nothing about the data, so the core must not draw conclusions from it.
+/// Whether this errno means that the data is lost: the file is missing or the disk cannot read it.
+/// Only these read errors are reported to the core. Others, such as EACCES or EMFILE, must not be
+/// mistaken for corruption.
 bool is_unreadable(int error);
 
 /// Reads until `into` is full or the file ends. Returns how many bytes, or the errno.
@@ -36,7 +36,7 @@ std::expected<std::size_t, int> read_whole(int fd, MutableBytes into, u64 offset
 /// "cannot read DIRECTORY/FILE at byte OFFSET: ", and the system's text for `error`.
 Failure read_failure(const std::string& directory, bitcask::FileId file, u64 offset, int error);
 
-/// Keeps the files open that were used last. For one thread.
+/// An LRU cache of open files that executes disk operations. Not thread-safe.
 class FileTable {
  public:
   static constexpr std::size_t kOpenMax = 32;
@@ -46,35 +46,35 @@ class FileTable {
   explicit FileTable(const Directory& directory, std::size_t open_max = kOpenMax)
       : directory_(directory), open_max_(open_max) {}
 
-  /// Does all of `action`, or returns the failure, which names the file and the errno. Continues a
-  /// short write. Never repeats a failed sync: the kernel may have marked the pages clean, so a
-  /// second one could succeed without writing them. A sync of a file that somebody has removed
-  /// fails, because no start will find its bytes.
+  /// Executes `action`, resuming short writes. A failure names the file and the errno. A failed
+  /// sync is never retried: the kernel may have marked the pages clean, so a retry could succeed
+  /// without writing them. Syncing an unlinked file fails, because its data would not survive a
+  /// restart.
   std::optional<Failure> perform(const bitcask::DiskAction& action);
 
-  /// Opens `file` as the directory allows; null, with errno, if that fails.
+  /// Opens `file` in the directory's access mode. On failure returns null and sets errno.
   std::shared_ptr<Fd> open(bitcask::FileId file);
-  /// Closes the files that `action` renames or replaces. For a table that only reads.
+  /// Drops the cached descriptors of the files that `action` replaces, renames or removes.
   void forget(const bitcask::DiskAction& action);
-  /// A table with which another thread can sync `file`, through the same descriptor. Nothing if the
-  /// file is not open, or if this table would be left without a descriptor that it can close.
-  /// REQUIRES: at most one such table exists for each lane.
+  /// Returns a table through which another thread can sync `file` using the same descriptor.
+  /// Returns nullopt if the file is not open, or if this table would have no descriptor left to
+  /// evict. REQUIRES: at most one such table exists per lane.
   std::optional<FileTable> share(bitcask::FileId file);
 
  private:
   struct OpenFile {
     std::shared_ptr<Fd> fd;
-    u64 used = 0;  // when, by uses_
+    u64 used = 0;  // value of uses_ at the last access, for LRU eviction
     bool unsynced = false;
-    u64 small_writes = 0;  // in a row
-    // These bytes were never written. Only the table that has created a segment knows of any.
+    u64 small_writes = 0;  // consecutive small writes
+    // The preallocated range that is still unwritten. Known only if this table created the segment.
     u64 unwritten_from = 0;
     u64 unwritten_end = 0;
   };
 
   OpenFile* take(bitcask::FileId file, int flags = 0);
   void close_one();
-  // Each returns false, with errno, if it fails.
+  // On failure, these return false and set errno.
   bool create(const bitcask::Create& create);
   bool write(const bitcask::Write& write);
   bool sync(const bitcask::Sync& sync);

@@ -9,9 +9,9 @@
 namespace snowflk::real {
 namespace {
 
-/// Linux allows a process about 65,000.
+/// Well below Linux's default limit of about 65,000 mappings per process.
 constexpr std::size_t kMappingsMax = 4096;
-/// A longer range costs one system call, not one for each of its pages.
+/// For longer ranges, one pread() is cheaper than a madvise() per page.
 constexpr u32 kMappedReadMax = 8192;
 
 std::size_t page_bytes() {
@@ -49,7 +49,7 @@ std::optional<Bytes> MappedFiles::read(const bitcask::DiskRead& read, FileTable&
   const std::size_t size = page_bytes();
   for (std::size_t page = read.offset / size; page * size < end; ++page) {
     if (loaded[page]) continue;
-    // If the disk cannot read the page, this call fails. An access would raise SIGBUS.
+    // Prefault the page, so that a disk error fails this call instead of raising SIGBUS later.
     if (::madvise(bytes.data() + page * size, size, MADV_POPULATE_READ) != 0) return std::nullopt;
     loaded[page] = true;
   }

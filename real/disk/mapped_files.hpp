@@ -9,7 +9,7 @@
 
 namespace snowflk::real {
 
-/// For one thread. The files must keep their sizes.
+/// Not thread-safe. A file must not change size while it is mapped.
 class MappedFiles {
  public:
   MappedFiles() = default;
@@ -17,16 +17,16 @@ class MappedFiles {
   MappedFiles& operator=(const MappedFiles&) = delete;
   ~MappedFiles();
 
-  /// The bytes, up to the end of the file; borrowed until forget(). Nothing: they cannot be mapped
-  /// or loaded, and the caller reads them in the usual way.
+  /// Returns the range, truncated at end of file and valid until the file is unmapped. Returns
+  /// nullopt if it cannot be mapped or paged in; the caller then falls back to pread().
   std::optional<Bytes> read(const bitcask::DiskRead& read, FileTable& files);
-  /// A file that is removed keeps its space while it is mapped.
+  /// Unmaps `file`. A removed file does not release its disk space while it is mapped.
   void forget(bitcask::FileId file);
 
  private:
   struct Mapping {
     MutableBytes bytes{};        // empty: the file cannot be mapped
-    std::vector<bool> loaded{};  // by page
+    std::vector<bool> loaded{};  // which pages have been prefaulted
   };
   static Mapping map(const Fd* file);
 

@@ -68,12 +68,13 @@ Result<void> TypeRenewal::follow(const node::Node& node, const Directory& direct
     version_ = begun;
     done_ = true;
     news_ = "uses version " + std::to_string(begun) + " of " + std::string{type->name()};
-    // A full disk must not stop the node for this. An older program stops at the entry anyway.
+    // A failure here (e.g. a full disk) is not fatal: an older program would stop at the log entry
+    // that activates the version anyway.
     const auto named = write_type(directory, typed::describe(*type, version_));
     if (!named) news_ += ". The next start names it in TYPE: " + named.error().text;
   }
   if (done_) return {};
-  // A damaged node knows no leader, but may get a snapshot from one.
+  // A node with corrupt data has no Raft instance, but may receive a snapshot from a leader.
   done_ = node.raft() != nullptr ? !node.raft()->leader().nobody() : node.is_installing();
   if (!done_) return {};
   const std::string description = typed::describe(*type, version_);

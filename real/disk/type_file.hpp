@@ -1,4 +1,5 @@
-// The file TYPE names what a data directory replicates. The key-value store has none.
+// The TYPE file records which user-defined state machine a data directory holds. Directories of the
+// key-value store have no such file.
 #pragma once
 
 #include <string>
@@ -18,28 +19,30 @@ namespace snowflk::real {
 
 inline constexpr const char* kTypeFile = "TYPE";
 
-/// The description in the directory `path`; empty if it has none.
+/// Returns the contents of TYPE in the directory `path`, or an empty string if it is missing or
+/// unreadable.
 std::string read_type(const std::string& path);
 
 /// Replaces the description (core/typed/description.hpp) atomically and durably.
 Result<void> write_type(const Directory& directory, const std::string& text);
 
-/// Refuses a directory that holds no version of `type`. Null means the key-value store. A new
-/// directory gets the oldest version.
+/// Checks that the directory holds some version of `type` (null means the key-value store). In a
+/// new directory, records the oldest version.
 Result<void> claim_for(const Directory& directory, const AnyType* type);
 
-/// Names the type again if it has got another command, or a command another field. The older
-/// program refuses the directory from then on. So this waits until the node has a leader, which
-/// shows that neither its snapshot nor its peers refuse it; no new entry can come before.
-/// It also names each newer version that the node has begun.
+/// Keeps TYPE up to date when the type gains a command or a field, or a new version is activated.
+///
+/// Older programs reject the directory after an update. Additions are therefore recorded only once
+/// the node has a leader, which shows that its snapshot and its peers are compatible. No new entry
+/// can arrive before then.
 class TypeRenewal {
  public:
   /// To be called after each step of `node`, before its effects are performed. REQUIRES:
   /// claim_for() has succeeded.
   Result<void> follow(const node::Node& node, const Directory& directory);
-  /// The newest version of its type that the directory has begun.
+  /// The newest type version that has been activated in this directory.
   [[nodiscard]] u32 version() const { return version_; }
-  /// A line for the log, once, after version() has changed; else empty.
+  /// Returns a log message once after each change of version(), and otherwise an empty string.
   std::string take_news() { return std::exchange(news_, {}); }
 
  private:

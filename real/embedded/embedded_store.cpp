@@ -1,5 +1,5 @@
-// The engine inside another program: gathers the caller's changes into commands for a node that is
-// its whole cluster.
+// snowflk::Bitcask, the embedded store. It runs a single-node cluster on the caller's thread, so it
+// shares the server's file format and recovery code, and batches the caller's writes into commands.
 #include <algorithm>
 #include <array>
 #include <vector>
@@ -17,7 +17,7 @@
 namespace snowflk {
 namespace {
 
-// A server with this cluster id and one member, number 1, can open the same directory.
+// A server configured as node 1 of single-node cluster 1 can open the same directory.
 constexpr ClusterId kCluster{1};
 constexpr NodeId kSelf{1};
 constexpr node::ClientId kCaller{1};
@@ -41,7 +41,7 @@ node::Options node_options(const Bitcask::Options& wanted) {
   options.cluster = kCluster;
   options.self = kSelf;
   options.voters = {kSelf};
-  // A reader keeps in memory what its start writes, so it writes as little as it can.
+  // A read-only store keeps recovery's writes in memory, so make them as small as possible.
   options.bootstrap = options.compacts = options.reserves = !wanted.read_only;
   options.segment_bytes = wanted.read_only ? bitcask::kSegmentBytesMin : wanted.segment_bytes;
   options.batch_bytes_max = std::min(options.batch_bytes_max, options.segment_bytes / 4);
@@ -91,7 +91,7 @@ struct Bitcask::State {
     if (driver.is_read_only()) throw BitcaskError{"the store is open for reading only"};
   }
 
-  /// No `value`: the key is erased.
+  /// Buffers a put, or an erase if `value` is nullopt.
   void gather(std::string_view key, std::optional<std::string_view> value) {
     check_writable();
     check_sizes(key, value.value_or(""));
@@ -104,13 +104,13 @@ struct Bitcask::State {
     gathered.add(change);
   }
 
-  /// Hands the gathered changes to the node, as one command.
+  /// Submits the buffered changes to the node as one command.
   void submit() {
     if (!gathered.empty()) ask_to_write(gathered.take_command());
   }
 
   void ask_to_write(Bytes encoded) {
-    if (driver.node().is_full()) driver.tend(real::monotonic_now());  // There may be room again.
+    if (driver.node().is_full()) driver.tend(real::monotonic_now());  // Space may be free again.
     bytes_under_way += encoded.size();
     ask(encoded);
   }
@@ -126,7 +126,7 @@ struct Bitcask::State {
     }
   }
 
-  /// Returns once so many commands are durable and applied, or refused.
+  /// Blocks until the first `count` commands are durable and applied, or rejected.
   void wait_for(u64 count) {
     if (driver.answered() == asked) return;
     const Instant begun = real::monotonic_now();
@@ -153,7 +153,7 @@ struct Bitcask::State {
       }
       driver.witness_last_batch();
     } catch (const BitcaskError&) {
-      // A full disk refuses the last changes, but has the earlier ones.
+      // A full disk rejects the latest changes, but the earlier ones are stored.
       driver.record_log_end(real::LogEndWrite::durable);
       throw;
     }
@@ -164,15 +164,16 @@ struct Bitcask::State {
     return driver.node().replica().records();
   }
 
-  /// Nothing: it is damaged.
+  /// Returns nullopt if the value is corrupt.
   std::optional<std::string_view> value_of(const bitcask::Found& found) {
     if (found.where == bitcask::Found::Where::memory) return as_text(found.value);
     const auto value = driver.value_at(found.location);
     return value ? std::optional{as_text(*value)} : std::nullopt;
   }
 
-  /// Lets the node find the damage too. If the record is in the log, its segment leaves the log, so
-  /// that the directory opens again. REQUIRES: all commands are answered.
+  /// Makes the node read `key`, so that it detects the corruption too. If the record is still in
+  /// the Raft log, the node compacts that segment away, so that the directory can be reopened.
+  /// REQUIRES: no command is in flight.
   void show_damage(std::string_view key) {
     if (driver.is_read_only()) return;
     const std::string earlier = driver.take_error();
@@ -191,7 +192,7 @@ struct Bitcask::State {
   real::InlineDriver driver;
   u64 asked = 0;
   u64 bytes_under_way = 0;
-  std::vector<std::byte> command;  // of a batch or a read
+  std::vector<std::byte> command;  // scratch buffer for encoding a batch or a read
   real::Gathered gathered;
 };
 
@@ -222,7 +223,7 @@ Bitcask::Bitcask(Bitcask&&) noexcept = default;
 
 Bitcask& Bitcask::operator=(Bitcask&& other) noexcept {
   Bitcask former{std::move(other)};
-  std::swap(state_, former.state_);  // Its destructor syncs.
+  std::swap(state_, former.state_);  // The destructor of `former` syncs the old store.
   return *this;
 }
 
@@ -230,8 +231,8 @@ void Bitcask::put(std::string_view key, std::string_view value) { state_->gather
 
 void Bitcask::erase(std::string_view key) { state_->gather(key, std::nullopt); }
 
-// The batch becomes one command, and so one entry of the log. A start finds an entry whole or not
-// at all, and a full disk refuses it as a whole.
+// The batch becomes one command and thus one log entry, which makes it atomic across crashes and on
+// a full disk.
 void Bitcask::write(const Batch& batch) {
   state_->check_writable();
   std::vector<Bytes> erased;
@@ -245,7 +246,7 @@ void Bitcask::write(const Batch& batch) {
     throw BitcaskError{"the batch takes " + std::to_string(batch.bytes()) +
                        " bytes, and the limit is " + std::to_string(Batch::kBytesMax)};
   }
-  state_->finish();  // The batch may rely on earlier puts, so it must not outlive their refusal.
+  state_->finish();  // The batch may depend on earlier puts, so throw now if one was rejected.
   if (batch.empty()) return;
   state_->command.clear();
   const auto encoded = kv::encode_del_mset(erased, pairs, state_->command);
@@ -271,7 +272,7 @@ std::optional<std::string> Bitcask::get(std::string_view key) {
 
 void Bitcask::fold(const std::function<void(std::string_view, std::string_view)>& visit) {
   state_->finish();
-  std::string value;  // `visit` may call get().
+  std::string value;  // A copy, because `visit` may call get() and invalidate the view.
   std::vector<std::pair<std::string, bitcask::RecordLocation>> damaged;
   state_->records().for_each([&](Bytes key, const bitcask::Found& found) {
     if (const auto intact = state_->value_of(found)) {
@@ -296,7 +297,7 @@ void Bitcask::merge() {
   real::InlineDriver& driver = state_->driver;
   driver.step(node::Compact{});
   driver.wait_until([&] { return !driver.node().is_compacting(); });
-  // Wait until the node has probed whether the merge made enough room.
+  // Wait until the node has probed whether the merge freed enough space.
   const u64 before = driver.refusals();
   driver.wait_until([&] { return !driver.node().is_full() || driver.refusals() != before; });
 }

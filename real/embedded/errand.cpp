@@ -11,7 +11,7 @@
 namespace snowflk::real {
 namespace {
 
-/// The threads of all errands in the process. To erase one is to join it.
+/// The threads of all background tasks in the process. Erasing an entry joins its thread.
 struct ErrandThreads {
   std::mutex mutex;
   std::map<const Errand*, std::jthread> all;
@@ -19,11 +19,11 @@ struct ErrandThreads {
 };
 
 ErrandThreads& errand_threads() {
-  static auto* const kThreads = new ErrandThreads;  // It stays, for stores that are globals.
+  static auto* const kThreads = new ErrandThreads;  // Leaked, so that it outlives global stores.
   return *kThreads;
 }
 
-/// Makes each fork() join the threads first. Returns whether it does.
+/// Installs a fork handler that joins all task threads. Returns false if that failed.
 bool forks_wait() {
   const auto before = [] {
     errand_threads().mutex.lock();
@@ -58,14 +58,15 @@ u64 fork_count() { return forks_wait() ? errand_threads().forks.load() : 0; }
 
 Errand::Errand(std::function<void()> work) : work_(std::move(work)), done_(work_.get_future()) {
   if (forks_wait() && start_thread(this, work_)) {
-    std::this_thread::yield();  // On the same core, the thread would wait until the caller does.
+    // On a shared core, the thread would not start until the caller blocks.
+    std::this_thread::yield();
   } else {
     work_();
   }
 }
 
 Errand::~Errand() {
-  done_.wait();  // Other stores need the lock meanwhile.
+  done_.wait();  // Wait before taking the lock, which other stores may need.
   const std::lock_guard lock{errand_threads().mutex};
   errand_threads().all.erase(this);
 }

@@ -1,7 +1,7 @@
-// Waits for the disk on a thread, while the store's caller goes on.
+// Runs a blocking disk operation on a background thread for the embedded store.
 //
-// The thread is a guest in another program. It ends with its work, takes no signal, and fork()
-// waits for it, so that the child can go on with the store.
+// The thread must not disturb the host program: it exits when its work is done and blocks all
+// signals. fork() joins it first, so that the child can keep using the store.
 #pragma once
 
 #include <functional>
@@ -11,12 +11,12 @@
 
 namespace snowflk::real {
 
-/// A number that grows with each later fork(), in both processes.
+/// Counts the fork() calls since first use, in both the parent and the child.
 u64 fork_count();
 
 class Errand {
  public:
-  /// Begins `work`. If no thread can be had, it does the work at once.
+  /// Starts `work` on a new thread, or runs it inline if no thread can be created.
   explicit Errand(std::function<void()> work);
   /// Waits for the work.
   ~Errand();
@@ -24,7 +24,7 @@ class Errand {
   Errand& operator=(const Errand&) = delete;
 
   [[nodiscard]] bool is_done() const;
-  /// Waits for the work, and throws what it has thrown.
+  /// Waits for the work, and rethrows its exception if any.
   void wait() const { done_.get(); }
 
  private:

@@ -17,7 +17,8 @@ bool Gathered::takes(const Change& change) const {
 
 void Gathered::add(const Change& change) {
   if (empty()) command_.resize(kv::kCommandHeaderBytes);
-  places_.reserve(kErasesMax);  // No allocation may fail between a record and its place.
+  // Reserve first, so that push_back() cannot throw after the record is encoded.
+  places_.reserve(kErasesMax);
   const Bytes value = change.value.value_or(Bytes{});
   const std::size_t at = command_.size();
   bitcask::encode_record(change.key, value, command_);

@@ -1,5 +1,5 @@
-// The changes that the node does not have yet: all puts, or all erases. Each is encoded at once, as
-// a record of the command that they become.
+// The embedded store's write buffer: either only puts or only erases, not yet submitted to the
+// node. Each change is encoded directly into the MSET or DEL command that will carry it.
 #pragma once
 
 #include <optional>
@@ -12,14 +12,14 @@ namespace snowflk::real {
 
 class Gathered {
  public:
-  /// The keys and values of one command, unless a single change is larger.
+  /// Limit on the key and value bytes in one command. A single change may exceed it.
   static constexpr std::size_t kBytesMax = 1U << 20;
   static constexpr std::size_t kPutsMax = 16384;
   static constexpr std::size_t kErasesMax = 2 * kPutsMax;
 
   struct Change {
     Bytes key;
-    std::optional<Bytes> value;  // nothing: the key is erased
+    std::optional<Bytes> value;  // nullopt for an erase
   };
 
   [[nodiscard]] bool empty() const { return places_.empty(); }
@@ -29,22 +29,22 @@ class Gathered {
   void add(const Change& change);
   /// The last change of `key`; borrowed until the next add().
   std::optional<Change> find(Bytes key);
-  /// Gives all changes away as one command; borrowed until the next add(). REQUIRES: !empty().
+  /// Empties the buffer and returns its command, valid until the next add(). REQUIRES: !empty().
   Bytes take_command();
 
  private:
   struct Place {
-    std::size_t key_at = 0;  // in command_; the value follows the key
+    std::size_t key_at = 0;  // offset in command_; the value follows the key
     u32 key_bytes = 0;
     u32 value_bytes = 0;
   };
   [[nodiscard]] Change change_at(const Place& place) const;
 
   bool erases_ = false;
-  std::size_t bytes_ = 0;  // of keys and values
+  std::size_t bytes_ = 0;  // total size of keys and values
   std::vector<std::byte> command_;
   std::vector<Place> places_;
-  // Into places_. Only a caller who reads pays for it.
+  // Maps keys to indexes in `places_`. Built lazily, so write-only callers do not pay for it.
   bitcask::Keydir index_{0, kShippedBounds.table_keys_max, entropy()};
   std::size_t indexed_ = 0;
 };

@@ -12,18 +12,18 @@
 namespace snowflk::real {
 namespace {
 
-/// A call gives up when the disk has refused so many files: after a few seconds.
+/// wait_until() gives up after this many failed disk operations, which takes a few seconds.
 constexpr u64 kRefusedFilesMax = 40;
-/// The least time that a call gives to merges and snapshots that are under way.
+/// The minimum time slice for merges and snapshots in progress.
 constexpr Duration kTendingMin = microseconds(500);
 /// For a smaller batch, a thread costs about as much time as it saves.
 constexpr std::size_t kErrandBatchBytesMin = 64U << 10;
 /// Smaller files are synced and removed quickly.
 constexpr off_t kErrandFileBytesMin = 1 << 20;
-/// While errands work in the background, the caller may write tens of megabytes. A store with
-/// smaller segments is meant to stay small, so it waits instead.
+/// While a background task runs, the caller may write tens of megabytes. A store with smaller
+/// segments than this is meant to stay small, so it does that work inline.
 constexpr u64 kErrandSegmentBytesMin = 32U << 20;
-/// The errand of each lane may keep another file open.
+/// Each lane's background task may hold one more file open.
 constexpr std::size_t kOwnFilesMax = FileTable::kOpenMax - bitcask::kLaneCount;
 
 bool is_large(const Directory& directory, bitcask::FileId file) {
@@ -99,14 +99,15 @@ void InlineDriver::take_effects() {
   if (!effects_.halt.empty()) halted_ = effects_.halt.front().reason;
 }
 
-/// If the node halts at a failed call, that call is the reason: the node knows no file and no
-/// errno.
+/// If a failed system call halts the node, reports that failure as the reason, because the core
+/// knows neither the path nor the errno.
 void InlineDriver::step_after_failure(const node::Input& input, const Failure& failure) {
   step(input);
   if (!halted_.empty()) halted_ = failure.text;
 }
 
-/// Does the next operation of a lane, and tells the node. False: none waits.
+/// Executes the next operation of `lane` and reports it to the node. Returns false if there is
+/// none.
 bool InlineDriver::operate(bitcask::Lane lane) {
   check_node();
   auto& waiting = waiting_in(lane);
@@ -124,7 +125,7 @@ bool InlineDriver::operate(bitcask::Lane lane) {
   return true;
 }
 
-/// Tells the node how the first operation of a lane has ended.
+/// Reports the result of the first operation of `lane` to the node.
 void InlineDriver::report(bitcask::Lane lane, const std::optional<Failure>& failure) {
   auto& waiting = waiting_in(lane);
   const bitcask::DiskOp op = waiting.front();
@@ -146,20 +147,20 @@ void InlineDriver::begin_batch_sync() {
   const auto* sync = std::get_if<bitcask::Sync>(&waiting.front().action);
   if (sync == nullptr) return;
   if (auto files = files_.share(sync->file)) {
-    // The disk begins while the thread starts. The sync reports any error of these writes.
+    // Start writeback while the thread is being created. The sync reports any write error.
     ::sync_file_range(files->open(sync->file)->get(), 0, 0, SYNC_FILE_RANGE_WRITE);
     batch_sync_.emplace(*std::move(files), std::span{waiting}.first(1));
   }
 }
 
-/// The node hears of the sync before it has ended, and applies the batch meanwhile. Nobody can
-/// tell: the effects of that step wait for the sync, and a failed sync of the log ends the node in
-/// any case.
+/// Reports the sync as done before it completes, so that the node applies the batch in parallel.
+/// This is unobservable: the step's effects are held until the sync completes, and a failed log
+/// sync halts the node anyway.
 void InlineDriver::end_batch_sync() {
   SNOWFLK_ASSERT(batch_sync_.has_value());
   auto& waiting = waiting_in(bitcask::Lane::log);
   const node::DiskDone synced{.lane = bitcask::Lane::log, .up_to = waiting.front().sequence};
-  halted_ = machine::kDiskErrorText;  // An exception must not let the node go on without the sync.
+  halted_ = machine::kDiskErrorText;  // If an exception skips the wait, the node must stay halted.
   node_.step(node_time(), synced, effects_);
   batch_sync_->errand.wait();
   halted_ = batch_sync_->failure ? batch_sync_->failure->text : "";
@@ -169,8 +170,8 @@ void InlineDriver::end_batch_sync() {
   take_effects();
 }
 
-/// Begins an errand if the next operation in the background takes long. Returns whether an errand
-/// is at work there.
+/// Starts a background task if the next operation on the background lane is slow. Returns whether
+/// such a task is running.
 bool InlineDriver::keeps_background_away() {
   check_node();
   if (background_) return !background_->errand.is_done();
@@ -197,13 +198,13 @@ void InlineDriver::end_background_errand() {
   const std::optional<Failure> failure = background_->failure;
   background_.reset();
   for (std::size_t at = 0; at < done; ++at) {
-    let_go(waiting_in(bitcask::Lane::background).front().action);  // It may have been read since.
+    let_go(waiting_in(bitcask::Lane::background).front().action);  // A read may have reopened it.
     report(bitcask::Lane::background, std::nullopt);
   }
   if (failure) report(bitcask::Lane::background, failure);
 }
 
-/// A removed file keeps its space while it is open or mapped.
+/// Closes and unmaps a file that `action` unlinks, so that its disk space is released.
 void InlineDriver::let_go(const bitcask::DiskAction& action) {
   const auto* unlink = std::get_if<bitcask::Unlink>(&action);
   if (unlink == nullptr) return;
@@ -217,7 +218,7 @@ void InlineDriver::begin_write() {
   operate(bitcask::Lane::log);
 }
 
-/// Fewer bytes than asked for, if the file ends before.
+/// The result is short at end of file.
 Result<Bytes> InlineDriver::read(const bitcask::DiskRead& read) {
   const auto failed = [&](int error) {
     return std::unexpected{read_failure(directory_.path(), read.file, read.offset, error)};
@@ -245,7 +246,7 @@ void InlineDriver::answer(const bitcask::DiskRead& wanted) {
 
 bool InlineDriver::advance() { return operate(bitcask::Lane::log) || advance_besides_log(true); }
 
-/// `waits`: also for operations that take long.
+/// With `waits`, blocks on slow operations instead of leaving them to a background task.
 bool InlineDriver::advance_besides_log(bool waits) {
   if (!reads_.empty()) {
     const bitcask::DiskRead next = reads_.front();
@@ -274,15 +275,15 @@ void InlineDriver::wait_until(const std::function<bool()>& done) {
 void InlineDriver::tend(Instant begun) {
   const Instant now = monotonic_now();
   const Instant end = now + std::max(now - begun, kTendingMin);
-  // On a full disk, the caller needs the room of removed files at once.
+  // On a full disk, wait for unlinks, because the caller needs the space now.
   while (advance_besides_log(node_.is_full()) && monotonic_now() < end) {
   }
 }
 
-// The node writes a witness after a pause, which is skipped here. If the segment is full, it first
-// makes another one, and pauses again.
+// The node writes a sync marker after an idle delay, which is skipped by advancing its clock. If
+// the segment is full, it first creates a new one and then needs a second delay.
 void InlineDriver::witness_last_batch() {
-  if (forks_ != fork_count()) return;  // The other process may have gone on with the log.
+  if (forks_ != fork_count()) return;  // The other process may have appended to the log.
   const auto is_witnessed = [this] {
     while (operate(bitcask::Lane::log)) {
     }
@@ -298,7 +299,7 @@ void InlineDriver::witness_last_batch() {
 
 void InlineDriver::record_log_end(LogEndWrite how) {
   const bitcask::LogEndRecord& last = node_.store().log_end().wanted();
-  // After a failed sync, the node takes a batch for durable that is not (see end_batch_sync).
+  // After a failed sync, the node wrongly considers the batch durable (see `end_batch_sync`).
   if (!halted_.empty() || last.batch.sequence == 0 || is_read_only()) return;
   if (std::exchange(recorded_, last.batch) == last.batch && how == LogEndWrite::cached) return;
   static_cast<void>(real::record_log_end(files_, last, how));

@@ -1,6 +1,6 @@
-// Drives a node without peers on the caller's thread, for snowflk::Bitcask. Each disk operation
-// begins within these calls; long syncs and removals go on as errands. Each step throws
-// BitcaskError once the node has halted or refuses.
+// Drives a single node on the caller's thread, for snowflk::Bitcask. Disk operations start only
+// within these calls; slow syncs and unlinks continue as background tasks. Once the node has halted
+// or found corruption that it cannot repair, every step throws BitcaskError.
 #pragma once
 
 #include <functional>
@@ -20,46 +20,46 @@ namespace snowflk::real {
 
 class InlineDriver {
  public:
-  /// Returns once the node leads and has applied its log.
+  /// Blocks until the node is leader and has applied its log.
   InlineDriver(const node::Options& options, Directory directory, const BootFiles& boot);
 
   [[nodiscard]] const node::Node& node() const { return node_; }
   [[nodiscard]] bool is_read_only() const { return directory_.is_read_only(); }
   void step(const node::Input& input);
-  /// Does something that is due. Returns false if there is nothing.
+  /// Handles one pending disk operation, read or expired timer. Returns false if there is none.
   bool advance();
-  /// Throws if the disk stays full for a few seconds.
+  /// Runs the node until `done` returns true. Throws if the disk stays full for a few seconds.
   void wait_until(const std::function<bool()>& done);
-  /// Writes the batch that waits. A large one is synced while the caller goes on.
+  /// Writes the pending batch. A large batch is then synced in the background.
   void begin_write();
-  /// Runs merges and snapshots for as long as the log's work has taken since `begun`. With less
-  /// time they would fall ever further behind.
+  /// Runs merges and snapshots for as long as foreground work has taken since `begun`. With a
+  /// smaller share of the time they would fall ever further behind.
   void tend(Instant begun);
-  /// Writes a witness for the last batch, if there is room. Without one, rot in a closed store
-  /// could look like a torn write. Only record_log_end() may follow.
+  /// Writes a sync marker after the last batch, if there is space. Without it, later corruption of
+  /// that batch could look like a torn write. Only record_log_end() may be called afterwards.
   void witness_last_batch();
   /// Records the last durable batch in LOG_END, if the disk allows. This leaves the log alone, so
   /// it is safe after a fork(), whichever process continues to write.
   void record_log_end(LogEndWrite how);
 
-  /// The value of that record; borrowed until the next call. Nothing: it is damaged.
+  /// Reads a record's value, valid until the next call. Returns nullopt if it is corrupt.
   std::optional<Bytes> value_at(const bitcask::RecordLocation& place);
 
   /// How many requests the node has answered.
   [[nodiscard]] u64 answered() const { return answered_; }
-  /// The first error among the answers since the last call; empty: none.
+  /// The first error reply since the last call, or an empty string.
   std::string take_error() { return std::exchange(error_, {}); }
   void set_error(std::string error) { error_ = std::move(error); }
-  /// How many operations the disk has refused.
+  /// The number of failed disk operations.
   [[nodiscard]] u64 refusals() const { return refusals_; }
 
  private:
-  /// The first operations of a lane, done by an errand. It stops at a failure.
+  /// Operations from the front of a lane that a background task executes, up to the first failure.
   struct Away {
     Away(FileTable files, std::span<const bitcask::DiskOp> operations);
 
     std::size_t done = 0;
-    std::optional<Failure> failure;  // of the operation after those
+    std::optional<Failure> failure;  // the error of operation number `done`, if it failed
     Errand errand;
   };
 
@@ -89,16 +89,16 @@ class InlineDriver {
   node::Effects effects_;
   std::vector<bitcask::DiskOp> lanes_[bitcask::kLaneCount];
   std::vector<bitcask::DiskRead> reads_;
-  std::vector<std::byte> buffer_;  // of the last read
+  std::vector<std::byte> buffer_;  // holds the result of the last read
   std::string halted_;
   std::string error_;
   u64 answered_ = 0;
   u64 refusals_ = 0;
   std::string last_refusal_;
   u64 forks_ = 0;              // fork_count() at the last step
-  Duration skipped_;           // The node's clock is so far ahead.
-  bitcask::BatchId recorded_;  // by record_log_end()
-  // These come last, so that they end while the directory is still locked.
+  Duration skipped_;           // how far the node's clock was advanced to skip timers
+  bitcask::BatchId recorded_;  // the last batch written by record_log_end()
+  // Declared last, so that their threads are joined while the directory is still locked.
   std::optional<Away> batch_sync_;
   std::optional<Away> background_;
 };

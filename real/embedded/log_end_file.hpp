@@ -1,5 +1,6 @@
-// Updates LOG_END for the embedded store without stepping its node. No timer wakes that node
-// between calls, and after a fork() another process may have advanced the log and this file.
+// Updates LOG_END, the file that records the last durable batch, without stepping the node. The
+// embedded store has no timer between calls, and after a fork() another process may have advanced
+// both the log and this file.
 #pragma once
 
 #include <optional>
@@ -10,7 +11,7 @@
 namespace snowflk::real {
 
 enum class LogEndWrite : u8 {
-  cached,  // into the page cache, and only if the file exists: it survives a crash of the process
+  cached,  // unsynced, and only if the file exists; survives a process crash
   durable,
 };
 

@@ -1,7 +1,7 @@
-// Keeps in memory what a node writes to a directory that is only read.
+// An in-memory copy-on-write layer over a read-only data directory.
 //
-// A start always writes: metadata, a manifest, a segment with the last entries. With this overlay a
-// reader recovers by the same code as a writer, and so finds the same keys and values.
+// Recovery always writes: metadata, a manifest, and a segment with the last entries. The overlay
+// lets a read-only store run the same recovery code as a writer, and so see the same data.
 #pragma once
 
 #include <optional>
@@ -19,7 +19,7 @@ class Overlay {
   /// Fails if it cannot read a file of the directory that `action` changes.
   std::optional<Failure> perform(const bitcask::DiskAction& action);
   [[nodiscard]] bool has(bitcask::FileId file) const { return changed_.files().contains(file); }
-  /// Nothing: the file is as the directory has it. Borrowed until the next action.
+  /// Returns nullopt if the file is unmodified. The bytes are valid until the next action.
   [[nodiscard]] std::optional<Bytes> read(const bitcask::DiskRead& read) const {
     return has(read.file) ? std::optional{changed_.read(read)} : std::nullopt;
   }

@@ -13,7 +13,7 @@ struct Rewording {
   std::string_view of_store;
 };
 
-// Only the ends of a sentence are replaced, because a path between them may hold any text.
+// Only prefixes and suffixes are replaced, because a path in between may contain any text.
 constexpr auto kBeginnings = std::to_array<Rewording>({
     {"another server uses ", "another Bitcask or program uses "},
     {machine::kDiskFullText, "the disk is full: erase keys, or make room"},

@@ -1,4 +1,4 @@
-// Words a node's errors for the users of snowflk::Bitcask, who know of no server and no cluster.
+// Rewords a node's errors for users of snowflk::Bitcask, who have no server and no cluster.
 #pragma once
 
 #include <string_view>
@@ -7,7 +7,7 @@
 
 namespace snowflk::real {
 
-/// `text`: why a directory cannot be opened, why a node has halted, or its answer to a command.
+/// `text` is an error from opening the directory, a halt reason, or an error reply.
 BitcaskError store_error(std::string_view text);
 
 }  // namespace snowflk::real

@@ -9,7 +9,7 @@
 namespace snowflk::real {
 namespace {
 
-/// The text up to `end`, which is taken off `rest` with it.
+/// Returns the text before the delimiter `end`, and removes both from `rest`.
 std::string_view take_until(std::string_view& rest, std::string_view end) {
   const std::size_t at = rest.find(end);
   const std::string_view taken = rest.substr(0, at);
@@ -17,7 +17,7 @@ std::string_view take_until(std::string_view& rest, std::string_view end) {
   return taken;
 }
 
-/// Nothing: a % is not followed by two hexadecimal digits.
+/// Returns nullopt if a % is not followed by two hex digits.
 std::optional<std::string> percent_decoded(std::string_view text) {
   std::string decoded;
   for (std::size_t at = 0; at < text.size(); ++at) {

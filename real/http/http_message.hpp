@@ -1,4 +1,4 @@
-// Requests and responses of HTTP/1.1, as far as the metrics and the live page need them.
+// The subset of HTTP/1.1 needed by the metrics endpoint and the live web viewer.
 #pragma once
 
 #include <map>
@@ -21,11 +21,11 @@ struct HttpResponse {
   std::string body = {};
 };
 
-/// The request in `head`, which ends with an empty line. Nothing if it is none. Any bytes are
-/// allowed.
+/// Parses a request line and headers. Returns nullopt if they are malformed. Safe on arbitrary
+/// input.
 std::optional<HttpRequest> parse_http(std::string_view head);
 
-/// What is sent before the body. It announces that the connection closes afterwards.
+/// The status line and headers, always with "Connection: close".
 std::string head_of(const HttpResponse& response);
 
 }  // namespace snowflk::real

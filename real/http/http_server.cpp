@@ -12,7 +12,7 @@
 namespace snowflk::real {
 namespace {
 
-/// The request, or the response that refuses it.
+/// Returns the request, or the error response to send.
 std::expected<HttpRequest, HttpResponse> read_request(int fd, std::span<std::byte> buffer,
                                                       Instant end) {
   const auto refuse = [](int status, const char* why) {
@@ -64,11 +64,11 @@ HttpServer::~HttpServer() {
   ::eventfd_write(wake_.get(), 1);
 }
 
-/// This ends each wait of its thread.
+/// Shutting the socket down unblocks the connection's thread.
 HttpServer::Connection::~Connection() { ::shutdown(fd.get(), SHUT_RDWR); }
 
 void HttpServer::serve(const std::stop_token& stop) {
-  const ThreadLog silence{"off", {}};  // The process may be a user's, with a log of its own.
+  const ThreadLog silence{"off", {}};  // Do not write to the log of an embedding application.
   while (!stop.stop_requested()) {
     poller_.wait(ListeningPort::kRest);
     port_->on_time(monotonic_now());

@@ -1,7 +1,7 @@
-// A small HTTP server: one request on a connection, without a body (docs/adr/0014).
+// A minimal HTTP server: one request per connection, and no request bodies (docs/adr/0014).
 //
-// Each connection has a thread, so an answer may block. If all places are taken, the oldest
-// connection that has sent no request gives way.
+// Each connection has a thread, so the handler may block. At the connection limit, the oldest
+// connection is evicted, preferring those that have not sent a request.
 #pragma once
 
 #include <atomic>
@@ -22,13 +22,13 @@ class HttpServer {
   static constexpr std::size_t kHeadBytesMax = 8192;
 
   using Answer = std::function<HttpResponse(const HttpRequest&)>;
-  /// `answer` is called from several threads. `timeout`: for a whole request, and again for sending
-  /// its response.
+  /// `answer` is called concurrently from several threads. `timeout` applies separately to reading
+  /// the request and to sending the response.
   static Result<std::unique_ptr<HttpServer>> start(const Address& address, Answer answer,
                                                    Duration timeout = seconds(5));
   HttpServer(const HttpServer&) = delete;
   HttpServer& operator=(const HttpServer&) = delete;
-  /// Waits for the calls of `answer` that are under way.
+  /// Waits for running handlers.
   ~HttpServer();
 
   [[nodiscard]] std::string listening_at() const { return port_->text(); }
@@ -58,7 +58,7 @@ class HttpServer {
   Fd wake_;
   std::unique_ptr<ListeningPort> port_;
   std::list<Connection> connections_;  // the oldest first
-  std::jthread thread_;                // the last member: it uses the others
+  std::jthread thread_;                // declared last, because it uses the other members
 };
 
 }  // namespace snowflk::real

@@ -35,7 +35,7 @@ Result<void> ListeningPort::listen(const std::vector<Endpoint>& endpoints) {
       sockets.push_back(std::move(*fd));
       continue;
     }
-    // The machine may lack one of the addresses, such as that of IPv6.
+    // Skip addresses that this machine does not have, e.g. if IPv6 is disabled.
     absent = fd.error();
     if (absent != EADDRNOTAVAIL && absent != EAFNOSUPPORT) {
       return fail_errno("listen at " + endpoint.text(), absent);
@@ -92,12 +92,12 @@ void ListeningPort::rest_until(Instant end) {
 
 void ListeningPort::close() {
   sockets_.clear();
-  narrow_ = false;  // Nothing is left to widen.
+  narrow_ = false;  // A closed port must not be rebound.
 }
 
 Result<void> ListeningPort::widen() {
   narrow_ = false;
-  sockets_.clear();  // They would keep the port.
+  sockets_.clear();  // Release the port before rebinding it.
   auto widened = listen({Endpoint::everywhere(address_.port)});
   if (widened) return widened;
   if (const auto before = Endpoint::find(address_)) {

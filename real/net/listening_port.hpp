@@ -1,8 +1,8 @@
-// A listening port: one socket for each address of its name.
+// A listening port, with one socket for each address that its host name resolves to.
 //
-// A host name often leads to the loopback of its own machine, because the installer of Debian and
-// Ubuntu writes such a line into /etc/hosts. Then other machines could not connect, so the port can
-// be widened to all addresses of the machine.
+// A machine's own name often resolves to loopback, because the Debian and Ubuntu installers put
+// such a line in /etc/hosts. Other machines could then not connect, so the port can be rebound to
+// the wildcard address.
 #pragma once
 
 #include <optional>
@@ -18,33 +18,33 @@ namespace snowflk::real {
 
 class ListeningPort {
  public:
-  /// After accepting has failed, for example because too many files are open, the port rests so
-  /// long. Otherwise the loop would try again at once, for ever.
+  /// How long to pause after accept() fails, e.g. with EMFILE. Without a pause the event loop would
+  /// spin.
   static constexpr Duration kRest = seconds(1);
 
-  /// Listens at all addresses of `address`. Fails if that is possible at none, or if a port is in
-  /// use. The poller reports connections with `source`. `poller` outlives the value. If no
-  /// address is given, the port stays closed. If the name does not resolve, it listens at all
-  /// addresses of the machine if it `may_widen`, and fails otherwise.
+  /// Listens on every address that `address` resolves to. Fails if none is available or a port is
+  /// in use. `poller` reports connections under `source`, and must outlive the result. If `address`
+  /// is unset, nothing is opened. If it does not resolve, binds the wildcard address if
+  /// `may_widen`, and fails otherwise.
   static Result<ListeningPort> start(const Address& address, Source source, Poller& poller,
                                      bool may_widen = false);
 
-  /// Whether to take connections; true at the start.
+  /// Enables or disables accepting connections. Initially enabled.
   void set_open(bool open);
-  /// Connections wait until `end`.
+  /// Pauses accepting until `end`. New connections wait in the listen backlog.
   void rest_until(Instant end);
   /// Refuses connections from now on.
   void close();
-  /// The next connection; nothing if there is none now.
+  /// Returns the next pending connection, if any.
   std::optional<Fd> accept(Instant now);
   void on_time(Instant now);
   [[nodiscard]] Instant deadline() const { return rests_until_; }
 
-  /// Whether the host is a name that leads only to the loopback.
+  /// Whether the host is a name that resolves only to loopback addresses.
   [[nodiscard]] bool is_narrow() const { return narrow_; }
-  /// Whether it listens beyond the loopback.
+  /// Whether it listens on any non-loopback address.
   [[nodiscard]] bool is_exposed() const { return exposed_; }
-  /// Listens at all addresses of the machine instead. If that fails, it goes on as before.
+  /// Rebinds to the wildcard address. On failure, tries to restore the previous sockets.
   Result<void> widen();
 
   /// "127.0.0.1:7001, [::1]:7001"
@@ -64,7 +64,7 @@ class ListeningPort {
   bool exposed_ = false;
   bool narrow_ = false;
   Instant rests_until_ = kNever;
-  bool told_ = false;  // that accepting fails; once, until it succeeds again
+  bool told_ = false;  // an accept() failure was logged since the last success
 };
 
 }  // namespace snowflk::real

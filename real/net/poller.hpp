@@ -1,4 +1,4 @@
-// A thin layer over epoll, level-triggered. Owns no connection and calls nobody.
+// A thin wrapper around level-triggered epoll. It owns no connections and has no callbacks.
 #pragma once
 
 #include <sys/epoll.h>
@@ -11,8 +11,8 @@
 
 namespace snowflk::real {
 
-/// Names the owner of a descriptor. No number is used twice for the same source, so an event for a
-/// connection that was closed in the same turn finds no owner.
+/// The component that a descriptor belongs to. Token numbers are never reused within a source, so a
+/// stale event for a closed connection cannot be taken for a new one's.
 enum class Source : u8 { control, disk, peer_listener, client_listener, names, peer, client };
 
 struct Token {
@@ -22,16 +22,16 @@ struct Token {
 
 struct Ready {
   Token token;
-  bool readable = false;  // or the other end has closed: a read tells which
+  bool readable = false;  // also set on EOF or error; a read tells which
   bool writable = false;
-  bool broken = false;  // in both directions, for good
+  bool broken = false;  // EPOLLHUP or EPOLLERR
 };
 
 class Poller {
  public:
   static Result<Poller> make();
 
-  /// Watches `fd` for bytes to read and, if `writable`, for room to write.
+  /// Watches `fd` for readability and, if `writable`, for writability.
   Result<void> add(int fd, Token token, bool writable = false);
   /// Changes what is watched for. REQUIRES: fd was added.
   void change(int fd, Token token, bool readable, bool writable);

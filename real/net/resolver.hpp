@@ -19,10 +19,10 @@ struct FoundHost {
 
 class Resolver {
  public:
-  /// The poller reports Source::names when there are results. `poller` outlives the value.
+  /// `poller` reports `Source::names` when results are ready. It must outlive the resolver.
   static Result<Resolver> start(Poller& poller);
 
-  /// Begins a lookup. A lookup that is not finished when the server ends is given up.
+  /// Starts a lookup. Lookups still running at shutdown are abandoned.
   void ask(NodeId member, const Address& address);
   /// The results since the last call.
   std::vector<FoundHost> collect();

@@ -21,7 +21,7 @@ void set_option(int fd, int level, int option, int value) {
   ::setsockopt(fd, level, option, &value, sizeof value);
 }
 
-/// We make the batches ourselves, so the kernel must not wait for more bytes.
+/// Disables Nagle's algorithm, because we batch writes ourselves.
 void send_at_once(int fd) { set_option(fd, IPPROTO_TCP, TCP_NODELAY, 1); }
 
 std::string name_of_address(const sockaddr_storage& address, socklen_t size) {
@@ -122,8 +122,8 @@ std::optional<Fd> accept_one(int listener, int& error) {
   error = 0;
   Fd fd{::accept4(listener, nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC)};
   if (!fd.open()) {
-    // If the other end has gone already, this is no error. If more connections wait, the poller
-    // reports the listener again.
+    // A connection aborted before accept() is not an error. If more are pending, the poller reports
+    // the listener again.
     if (errno != EAGAIN && errno != ECONNABORTED && errno != EINTR) error = errno;
     return std::nullopt;
   }

@@ -1,4 +1,4 @@
-// Makes sockets: resolves names, listens, dials, accepts. No socket blocks by itself.
+// Socket helpers: resolve, listen, connect and accept. All sockets are non-blocking.
 #pragma once
 
 #include <optional>
@@ -10,25 +10,25 @@
 
 namespace snowflk::real {
 
-/// An address in the kernel's form.
+/// A resolved socket address.
 class Endpoint {
  public:
-  /// All addresses of `address`, at least one. May wait for the name service if the host is a name.
+  /// Resolves `address` to one or more endpoints. May block on DNS.
   static Result<std::vector<Endpoint>> find(const Address& address);
-  /// All addresses of this machine, for IPv4 and, if there is any, for IPv6.
+  /// The wildcard address: dual-stack if IPv6 is available, and otherwise IPv4.
   static Endpoint everywhere(u16 port);
 
-  /// A socket that listens at this address. `alone`: an IPv6 socket takes no IPv4 connections, so
-  /// that another socket can. Or the error number.
+  /// Returns a listening socket, or the errno. `alone` sets IPV6_V6ONLY, so that another socket can
+  /// bind the same port for IPv4.
   [[nodiscard]] std::expected<Fd, int> listen(bool alone = false) const;
-  /// A socket that has begun to connect to this address.
+  /// Starts a non-blocking connect to this address.
   [[nodiscard]] Result<Fd> dial() const;
 
   /// Whether only this machine can reach it.
   [[nodiscard]] bool is_loopback() const;
-  /// "127.0.0.1:7001"
+  /// The numeric form, e.g. "127.0.0.1:7001".
   [[nodiscard]] std::string numbers() const;
-  /// As it was given: "n1.example:7001".
+  /// The address as configured, e.g. "n1.example:7001".
   [[nodiscard]] const std::string& text() const { return text_; }
   [[nodiscard]] std::string host() const { return text_.substr(0, text_.rfind(':')); }
 
@@ -42,12 +42,11 @@ class Endpoint {
 /// has failed.
 std::optional<Fd> accept_one(int listener, int& error);
 
-/// Makes the kernel buffer little more than it can send now. The rest stays with the writer, so
-/// that an urgent frame can still overtake it.
+/// Limits unsent data in the kernel (TCP_NOTSENT_LOWAT). The rest stays in our queue, where an
+/// urgent frame can still overtake it.
 void keep_unsent_few(int fd);
 
-/// Makes the kernel ask a silent connection for a sign of life: it breaks about two minutes after
-/// the other machine has vanished.
+/// Enables TCP keepalive, which detects a dead host after about two minutes.
 void keep_alive(int fd);
 
 /// The result of a non-blocking connect: 0, or an errno.
@@ -57,10 +56,10 @@ int connect_error(int fd);
 Result<void> wait_for(int fd, short events, Instant end);
 /// Blocks until all is sent, at most until `end`.
 Result<void> send_all(int fd, Bytes bytes, Instant end);
-/// Blocks until some bytes have come, at most until `end`. None: the other end has closed.
+/// Blocks until some bytes arrive, at most until `end`. An empty result means EOF.
 Result<Bytes> receive_some(int fd, std::span<std::byte> buffer, Instant end);
 
-/// The address of the other end, or of this one: "127.0.0.1:7001".
+/// The remote or local address of a socket, e.g. "127.0.0.1:7001".
 std::string remote_name(int fd);
 std::string local_name(int fd);
 

@@ -5,12 +5,12 @@
 
 namespace snowflk::real {
 
-/// Steps the node and carries out its effects before it returns. Effects only append to the buffers
-/// of sockets, because the caller may still be reading from one.
+/// step() runs the node and executes its effects before returning. Effects only append to socket
+/// buffers, because the caller may still be parsing a socket's input.
 class StepTarget {
  public:
   virtual void step(const node::Input& input) = 0;
-  /// About how long the value of `key` is.
+  /// The approximate size of the value of `key`.
   [[nodiscard]] virtual u64 stored_bytes(Bytes /*key*/) const { return 0; }
 
  protected:

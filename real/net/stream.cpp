@@ -10,10 +10,10 @@
 namespace snowflk::real {
 namespace {
 
-constexpr std::size_t kReceiveBytes = 64 << 10;    // at most, in one call
-constexpr std::size_t kReceivesPerTurn = 4;        // then it is the turn of other streams
+constexpr std::size_t kReceiveBytes = 64 << 10;    // limit per recv() call
+constexpr std::size_t kReceivesPerTurn = 4;        // so that one stream cannot starve the others
 constexpr std::size_t kKeptBytes = 256 << 10;      // memory that an empty buffer may keep
-constexpr std::size_t kEncryptedBytes = 64 << 10;  // at most, at a time
+constexpr std::size_t kEncryptedBytes = 64 << 10;  // plaintext encrypted at a time
 
 bool try_again() { return errno == EAGAIN || errno == EINTR; }
 
@@ -29,7 +29,7 @@ void ByteQueue::consume(std::size_t count) {
 
 void ByteQueue::shrink_if_empty() {
   if (!empty() || bytes_.capacity() <= kKeptBytes) return;
-  bytes_ = std::vector<std::byte>{};  // Empty braces alone would keep the memory.
+  bytes_ = std::vector<std::byte>{};  // Assigning {} would keep the capacity.
   from_ = 0;
 }
 
@@ -59,7 +59,8 @@ void Stream::end_tls() {
   send_from(records_);
 }
 
-/// False: no more bytes can follow.
+/// Appends received bytes to `input`, decrypting them if needed. Returns false if the stream must
+/// close.
 bool Stream::take(Bytes received) {
   if (!tls_ && (is_plain() || received.front() != kTlsFirstByte)) {
     context_ = nullptr;
@@ -70,7 +71,7 @@ bool Stream::take(Bytes received) {
     tls_ =
         std::make_unique<TlsSession>(*context_, TlsRole{.needs_certificate = needs_certificate_});
   }
-  // TLS answers some records itself. Those answers must not pile up for somebody who reads nothing.
+  // TLS replies to some records by itself. Bound that output in case the remote side never reads.
   return tls_->decrypt(received, input.back(), records_.back()) &&
          records_.size() < 2 * kEncryptedBytes;
 }

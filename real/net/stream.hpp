@@ -1,7 +1,7 @@
 // One TCP connection that never blocks, with buffers for unparsed input and unsent output.
 //
-// It knows no protocol but TLS. It sends only in flush(), so that all output of a turn leaves in
-// one call.
+// It handles TLS but no application protocol. Data is sent only by flush(), so that all output of
+// one event loop iteration shares a system call.
 #pragma once
 
 #include <memory>
@@ -20,7 +20,8 @@ class ByteQueue {
   [[nodiscard]] Bytes unread() const { return Bytes{bytes_}.subspan(from_); }
   [[nodiscard]] std::size_t size() const { return bytes_.size() - from_; }
   [[nodiscard]] bool empty() const { return size() == 0; }
-  /// REQUIRES: count <= size(). Moves the rest to the front only if it fits into the freed room.
+  /// Drops `count` bytes, compacting the buffer once half of it is consumed. REQUIRES: count <=
+  /// size().
   void consume(std::size_t count);
   /// The buffer, for appending. Do not change the bytes in front of the unread ones.
   std::vector<std::byte>& back() { return bytes_; }
@@ -39,35 +40,36 @@ class Stream {
  public:
   enum class Health : u8 { open, closed };
 
-  /// Takes over `fd`, which must not block, and lets `poller` watch it under `token`. `poller`
-  /// outlives the stream. `connecting`: waits for the end of a connect first.
+  /// Takes ownership of the non-blocking `fd` and registers it with `poller`, which must outlive
+  /// the stream. Set `connecting` if a connect is still in progress.
   static Result<Stream> adopt(Fd fd, Poller& poller, Token token, bool connecting);
 
-  // Call one of these before any bytes move. `context` outlives the stream, and may change.
-  /// Begins a handshake as the client. `output` waits for its end.
+  // To use TLS, call one of the next two before any I/O. `context` must outlive the stream, and may
+  // be reloaded.
+  /// Starts a client handshake. `output` is held back until it completes.
   void start_tls(const TlsContext& context);
-  /// The first byte that comes decides whether the stream uses TLS. The owner checks is_plain().
+  /// Server side: detects TLS from the first byte received. To require TLS, check is_plain().
   void offer_tls(const TlsContext& context, bool needs_certificate);
 
   [[nodiscard]] bool is_plain() const { return context_ == nullptr; }
-  /// Whether it waits for that first byte, or for the end of the handshake.
+  /// Whether TLS detection or the handshake is still pending.
   [[nodiscard]] bool is_shaking_hands() const {
     return !is_plain() && !(tls_ && tls_->is_established());
   }
   /// Null until a handshake has begun.
   [[nodiscard]] const TlsSession* tls() const { return tls_.get(); }
   [[nodiscard]] bool is_distrusted() const { return tls_ && tls_->is_distrusted_by(*context_); }
-  /// Tells a client of TLS that no more bytes follow, if that takes no waiting.
+  /// Sends a TLS close_notify, if that is possible without blocking.
   void end_tls();
 
-  /// Reads into `input` until that has `most` bytes, or a TLS record more. Returns closed if the
-  /// other end has closed.
+  /// Reads until `input` holds `most` bytes (with TLS, up to one record more). Returns `closed` on
+  /// EOF or error.
   Health receive(std::size_t most);
-  /// Sends as much of `output` as the other end takes. The poller reports when it takes more.
+  /// Sends as much of `output` as the socket accepts, and polls for writability if some remains.
   Health flush();
-  /// Why one of these two has returned closed, as a sentence.
+  /// Why receive() or flush() returned `closed`, for the log.
   [[nodiscard]] std::string why_closed() const;
-  /// Turns reading on or off. Off: the other end cannot send when the kernel's buffers are full.
+  /// Enables or disables reading. Disabling it applies TCP backpressure to the sender.
   void want_input(bool wanted);
 
   /// The number of bytes sent so far.
@@ -93,12 +95,12 @@ class Stream {
   const TlsContext* context_ = nullptr;
   bool needs_certificate_ = false;
   std::unique_ptr<TlsSession> tls_;
-  ByteQueue records_;  // that TLS has made, and that are not sent yet
-  std::size_t encrypted_ =
-      0;  // So many bytes of `output` are in records_, and stay until those are sent.
+  ByteQueue records_;  // TLS records not yet sent
+  /// Bytes at the front of `output` that are encrypted in records_. Consumed once those are sent.
+  std::size_t encrypted_ = 0;
   u64 sent_ = 0;
   u64 received_ = 0;
-  int error_ = 0;  // of the call that has failed
+  int error_ = 0;  // errno of the failed call
   bool watches_input_ = true;
   bool watches_output_ = false;
 };

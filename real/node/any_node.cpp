@@ -1,4 +1,7 @@
-// A node in a user's process (snowflk/node.hpp): what runs on the threads that call it.
+// The caller's side of snowflk::Node (snowflk/node.hpp), a Raft node embedded in an application.
+//
+// Calls are encoded here and passed to a `NodeThread`, which runs the server. User callbacks run on
+// a separate `CallbackThread`, so that a slow one cannot delay Raft.
 #include <atomic>
 #include <utility>
 
@@ -78,7 +81,7 @@ struct AnyNode::State {
     return command;
   }
 
-  /// What the node would answer to RAFT.STATUS, without the type.
+  /// Builds the reply to RAFT.STATUS, with an empty type description.
   wire::RespValue reports() {
     using Kind = wire::RespValue::Kind;
     wire::RespValue answer{.kind = Kind::array, .text = {}, .items = {{}}};
@@ -103,7 +106,8 @@ struct AnyNode::State {
     return {.kind = wire::RespValue::Kind::error, .text = end.error().text, .items = {}};
   }
 
-  /// `leaving`: the member that the plan removes. If that is this node, it may not hear the end.
+  /// Executes `plan`. `leaving` is the member that it removes; if that is this node, the final
+  /// result may never arrive.
   void follow(const real::Planner& plan, std::chrono::milliseconds timeout, NodeId leaving = {}) {
     bool has_sent = false;
     real::ClusterContact contact{[&](std::span<const std::string> words) {
@@ -139,7 +143,7 @@ AnyNode::AnyNode(const AnyType& type, const NodeConfig& config, detail::AnyCallb
   state_->callbacks.start();
 }
 
-// The callbacks that still run may call the node.
+// Stop before `state_` is destroyed, because running callbacks may still call the node.
 AnyNode::~AnyNode() { stop(); }
 
 void AnyNode::reload() { state_->thread.reload(); }

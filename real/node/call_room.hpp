@@ -1,4 +1,4 @@
-// Bounds the calls that a node holds: the threads that bring more must wait.
+// Backpressure for snowflk::Node: limits pending calls, and blocks callers at the limit.
 #pragma once
 
 #include <chrono>
@@ -14,7 +14,8 @@ class CallRoom {
   explicit CallRoom(const NodeConfig& config)
       : most_(config.pending_max), patience_(config.patience) {}
 
-  /// Throws Unavailable. A callback would wait for those behind it, so it has room of its own.
+  /// Waits for a free slot, or throws Unavailable on timeout. The callback thread frees slots and
+  /// could deadlock, so it never waits and may use up to twice the limit instead.
   void enter(bool is_callback) {
     std::unique_lock lock{mutex_};
     const auto has_room = [&] { return is_closed_ || held_ < most_; };
@@ -28,7 +29,7 @@ class CallRoom {
     held_ -= 1;
     freed_.notify_one();
   }
-  /// Nobody waits from now on.
+  /// Wakes all waiters. Later calls do not block.
   void close() {
     const std::lock_guard lock{mutex_};
     is_closed_ = true;

@@ -5,7 +5,7 @@
 namespace snowflk::real {
 namespace {
 
-constexpr std::size_t kTaskBytes = 200;  // about what a task takes besides its data
+constexpr std::size_t kTaskBytes = 200;  // estimated overhead per task
 
 }  // namespace
 
@@ -18,7 +18,7 @@ CallbackThread::~CallbackThread() {
   finish();
   if (!thread_.joinable()) return;
   thread_.detach();
-  shared_->tasks.clear();  // No other thread is left.
+  shared_->tasks.clear();  // No lock needed: we are on the callback thread, the only one left.
 }
 
 void CallbackThread::start() {
@@ -84,7 +84,7 @@ void CallbackThread::Shared::run() {
   thread = {};  // A later thread may get the same id.
 }
 
-/// Null: the thread ends.
+/// Waits for the next task. Returns null when the thread should exit.
 CallbackThread::Task CallbackThread::Shared::next() {
   std::unique_lock lock{mutex};
   changed.wait(lock, [&] { return ends || !tasks.empty(); });
@@ -104,7 +104,7 @@ void CallbackThread::Shared::note_error(const std::string& what) {
   try {
     if (log) log("error", "a callback has thrown: " + what);
   } catch (...) {
-    return;  // The status has the error.
+    return;  // The error is still available from last_error().
   }
 }
 

@@ -1,4 +1,4 @@
-// Runs a user's callbacks one after the other, so that none can hold up the node.
+// Runs user callbacks in order on a dedicated thread, so that they cannot block the node.
 #pragma once
 
 #include <condition_variable>
@@ -13,7 +13,7 @@
 
 namespace snowflk::real {
 
-/// Any thread may call it.
+/// Thread-safe.
 class CallbackThread {
  public:
   using Task = std::move_only_function<void()>;
@@ -21,21 +21,21 @@ class CallbackThread {
   explicit CallbackThread(const NodeConfig& config);
   CallbackThread(const CallbackThread&) = delete;
   CallbackThread& operator=(const CallbackThread&) = delete;
-  /// If a callback calls this, those that still wait are dropped.
+  /// If called from a callback, drops the tasks that are still queued.
   ~CallbackThread();
 
-  /// Tasks wait until then.
+  /// Starts the thread. Tasks posted earlier stay queued until then.
   void start();
-  /// `bytes`: about what the task holds.
+  /// Queues `task`. `bytes` estimates its memory use, for the backlog limit.
   void post(std::size_t bytes, Task task);
   /// Posts a line for the user's log, unless the backlog is full.
   void log(std::string_view level, std::string_view line);
-  /// Whether the backlog is full. It stays so until half of it is gone.
+  /// Whether the backlog is full. Once true, it stays true until the backlog has drained to half.
   [[nodiscard]] bool is_full() const;
-  /// Whether a callback is calling.
+  /// Whether the caller is on the callback thread.
   [[nodiscard]] bool is_current() const;
   [[nodiscard]] std::string last_error() const;
-  /// Waits until all tasks have run, unless a callback is calling. REQUIRES: none is posted later.
+  /// Waits for all tasks, unless called from a callback. REQUIRES: no task is posted afterwards.
   void finish();
 
  private:

@@ -16,8 +16,8 @@ using machine::ErrorKind;
 
 constexpr Duration kRetryPause = milliseconds(20);
 
-/// Why a call would not begin now; empty: it would. The node would park such a call, and if its
-/// time ended meanwhile, nobody could tell that nothing has happened.
+/// Why the node cannot serve a call now, or empty if it can. We hold calls back in that case: if
+/// one timed out while queued inside the node, its outcome would be unknown.
 std::string_view hindrance_at(const node::Node& node) {
   if (!node.refusing_reason().empty()) return node.refusing_reason();
   if (node.directories().is_removed()) return machine::kRemovedText;
@@ -77,7 +77,7 @@ Instant LocalCalls::deadline() const {
 void LocalCalls::judge_replies(Instant now) {
   for (auto& [client, reply] : std::exchange(replies_, {})) {
     auto found = sent_.extract(client);
-    if (found.empty()) continue;  // The attempt was given up meanwhile.
+    if (found.empty()) continue;  // The attempt was abandoned in the meantime.
     Begun& begun = found.mapped();
     if (begun.attempt == Attempt::opening) {
       judge_opening(std::move(begun), reply, now);
@@ -136,7 +136,7 @@ void LocalCalls::give_up(Begun begun, const std::string& why) {
   finish(std::move(begun), std::unexpected{CallError{kind, why}});
 }
 
-// ---- Ends without a reply --------------------------------------------------------------------
+// ---- Timeouts and shutdown -------------------------------------------------------------------
 
 void LocalCalls::expire(const node::Node& node, StepTarget& target, Instant now) {
   const std::string hindrance{hindrance_at(node)};
@@ -187,8 +187,8 @@ void LocalCalls::abandon(const std::string& why) {
 
 // ---- Sending ---------------------------------------------------------------------------------
 
-/// A former leader answers a write only when another entry has taken its place, which may never
-/// happen in a quiet cluster. So the new leader gets all writes again that can be repeated.
+/// After a leader change, resends all writes that are safe to retry. A deposed leader fails a write
+/// only once another entry commits at its index, which may never happen in an idle cluster.
 void LocalCalls::follow_leader(const node::Node& node, StepTarget& target) {
   const Term term = node.raft()->hard_state().current_term;
   if (std::exchange(term_, term) == term) return;
@@ -217,7 +217,8 @@ void LocalCalls::send_due(StepTarget& target, Instant now) {
     Begun begun = std::move(due_.front());
     due_.pop_front();
     const Instant when = std::max(begun.not_before, held_until_);
-    // An attempt that is cut short could turn a certain refusal into an unknown outcome.
+    // Skip attempts close to the deadline: a timeout would turn a definite failure into an unknown
+    // outcome.
     const bool is_late = begun.call.deadline - now < least_time_;
     if (when <= now && !is_late) {
       send(std::move(begun), target);
@@ -228,7 +229,7 @@ void LocalCalls::send_due(StepTarget& target, Instant now) {
   }
 }
 
-/// Each attempt is a client of its own, so that the node keeps no order among them.
+/// Each attempt uses a fresh client id, so that the node does not order attempts with each other.
 void LocalCalls::send(Begun begun, StepTarget& target) {
   std::vector<std::byte> command;
   if (begun.call.kind != LocalCall::Kind::write || std::exchange(begun.goes_plain, false)) {

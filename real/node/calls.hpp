@@ -1,8 +1,8 @@
-// The calls that a program has given to its node. Each is sent until it has an answer, or its time
-// is over. For the server's thread.
+// Tracks an application's calls to its embedded node, retrying each until it gets a reply or times
+// out. Used only on the server's thread.
 //
-// A session keeps only the reply to its last call. So each write that is under way has a session
-// of its own, in which it can be sent again. The next write takes that session over.
+// A client session deduplicates only its most recent call. Each write in flight therefore has its
+// own session, in which it can be retried safely. Later writes reuse idle sessions.
 #pragma once
 
 #include <deque>
@@ -25,53 +25,53 @@ struct CallError {
 };
 using CallEnd = std::expected<wire::RespValue, CallError>;
 
-/// A reply of the core, as a client on a socket would get it.
+/// Converts a reply from the core into what a RESP client would receive.
 CallEnd end_of(Bytes reply);
 
 struct LocalCall {
   enum class Kind : u8 {
     read,
     write,
-    order,  // a change of the members or a transfer; it is sent once
+    order,  // a membership change or leadership transfer; never retried
   };
   Kind kind = Kind::read;
   std::vector<std::byte> command;
   Instant deadline;
-  std::move_only_function<void(CallEnd)> end;  // It is called once.
+  std::move_only_function<void(CallEnd)> end;  // completion callback, called exactly once
 };
 
 class LocalCalls {
  public:
-  /// `patience`: the time that each call has.
+  /// `sessions` limits concurrent writes. `patience` is the timeout of each call.
   LocalCalls(std::size_t sessions, Duration patience);
 
   void add(LocalCall call);
-  /// Notes the replies that are for these calls.
+  /// Saves the replies that belong to our calls, to be handled after the current step.
   void take(std::span<const node::Reply> replies);
   void settle(const node::Node& node, StepTarget& target, Instant now);
   [[nodiscard]] Instant deadline() const;
   void hold_until(Instant end) { held_until_ = end; }
 
-  /// From now on it sends nothing. Calls that the node has not got end with `why`.
+  /// Stops sending. Calls not yet submitted to the node fail with `why`.
   void close(const std::string& why);
-  /// The node answers no more: all calls end.
+  /// Fails all remaining calls after the node has stopped.
   void abandon(const std::string& why);
 
  private:
-  /// What was sent last for a call.
+  /// The kind of request most recently sent for a call.
   enum class Attempt : u8 {
     plain,       // the command without a session
-    opening,     // the opening of a session
+    opening,     // a request to open a session
     in_session,  // the command in its session
   };
   struct Begun {
     LocalCall call;
-    machine::SessionTag tag{};  // of a write; its session is 0 until one is open
+    machine::SessionTag tag{};  // for writes; the session id is 0 until one is open
     Attempt attempt = Attempt::plain;
-    bool goes_plain = false;  // No session could be opened for the next attempt.
+    bool goes_plain = false;  // sessions are unavailable, so the next attempt uses none
     Instant not_before{0};
-    std::string refusal{};  // of the last attempt
-    std::string doubt{};    // why it may have been carried out; empty: it cannot
+    std::string refusal{};  // the error of the last attempt
+    std::string doubt{};    // nonempty if an attempt has an unknown outcome; says why
 
     [[nodiscard]] bool changes() const {
       return call.kind != LocalCall::Kind::read && attempt != Attempt::opening;
@@ -91,19 +91,19 @@ class LocalCalls {
   void send(Begun begun, StepTarget& target);
 
   std::size_t sessions_max_;
-  Duration least_time_;                    // that a call must have left for another attempt
+  Duration least_time_;                    // minimum time left to start another attempt
   std::size_t writing_ = 0;                // writes in due_ and sent_
-  std::vector<machine::SessionTag> idle_;  // open sessions, with the number of their last call
+  std::vector<machine::SessionTag> idle_;  // unused sessions, with their last sequence numbers
   std::deque<LocalCall> queued_;           // writes that wait for a session
-  std::deque<Begun> due_;                  // They wait for a leader, or rest after a refusal.
-  std::map<u64, Begun> sent_;              // by the client number of the attempt
+  std::deque<Begun> due_;                  // calls waiting for a leader or for a retry delay
+  std::map<u64, Begun> sent_;              // calls in flight, keyed by the attempt's client id
   std::vector<std::pair<u64, CallEnd>> replies_;
   u64 last_client_ = Resident::kFirstClient;
-  Term term_;  // of the last leader that was known
+  Term term_;  // term of the last known leader
   Instant held_until_{0};
   Instant send_at_ = kNever;
   Instant expire_at_ = kNever;  // No call has an earlier deadline.
-  std::string closed_;          // why; empty: it is not
+  std::string closed_;          // the reason given to close(); empty while open
 };
 
 }  // namespace snowflk::real

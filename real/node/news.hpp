@@ -1,7 +1,7 @@
-// Tells a user's callbacks who leads, and which entries the node has applied. For the server's
-// thread.
+// Notifies user callbacks of leader changes and applied entries. Used only on the server's thread.
 //
-// While their backlog is full, it keeps only the last leader and the index of the last entry.
+// While the callback backlog is full, notifications are coalesced into the latest leader and the
+// index of the last skipped entry.
 #pragma once
 
 #include <memory>
@@ -15,19 +15,19 @@ namespace snowflk::real {
 
 class News {
  public:
-  /// `thread` outlives the value.
+  /// `thread` must outlive this object.
   News(detail::AnyCallbacks callbacks, CallbackThread& thread)
       : callbacks_(std::make_shared<const detail::AnyCallbacks>(std::move(callbacks))),
         thread_(thread) {}
 
-  /// A service whose machines tell this value what they apply. It must not outlive the value.
-  /// Throws std::invalid_argument for a type that cannot be served.
+  /// Returns a service whose state machines report applied commands to this object, which must
+  /// outlive it. Throws std::invalid_argument if `type` is invalid.
   std::unique_ptr<kv::Service> make_service(const AnyType& type);
-  /// After each step. Returns whether the leader has changed.
+  /// Call after each step. Returns whether the leader has changed.
   bool follow(const node::Node& node, std::span<const node::Event> events);
-  /// Tells what it has kept back, if there is room now.
+  /// Posts the deferred notifications if the backlog is no longer full.
   void catch_up();
-  /// The node has stopped. `failure`: why; empty if it was asked to.
+  /// Call when the node has stopped. `failure` is the error, or empty for a requested stop.
   void end(const std::string& failure);
 
  private:
@@ -35,9 +35,9 @@ class News {
 
   std::shared_ptr<const detail::AnyCallbacks> callbacks_;
   CallbackThread& thread_;
-  std::vector<typed::AppliedCall> applied_;  // in this step
-  u64 reached_ = 0;  // the highest index so far; a repaired node applies earlier ones again
-  u64 skipped_ = 0;  // up to this index, and not told yet; 0: nothing
+  std::vector<typed::AppliedCall> applied_;  // commands applied in the current step
+  u64 reached_ = 0;  // highest index applied; filters entries reapplied after a repair
+  u64 skipped_ = 0;  // index still to be reported to on_skipped, or 0
   Leadership leadership_;
   Leadership told_;
 };

@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::size_t kSessionsMax = 512;
 static_assert(kSessionsMax * raft::kMembersMax <= kShippedBounds.sessions_max);
-constexpr u16 kFirstLocalPort = 17001;  // below those that the kernel gives to connections
+constexpr u16 kFirstLocalPort = 17001;  // below the kernel's ephemeral port range
 
 void require(const real::Result<void>& done) {
   if (!done) throw std::invalid_argument{done.error().text};
@@ -32,7 +32,7 @@ void check_own_members(const NodeConfig& given) {
   require(given.backlog_bytes_max >= 1, "backlog_bytes_max: expected a number from 1 on");
 }
 
-/// The members of `given` that are keys, as texts. One that is not given is empty.
+/// The fields of `given` that are also configuration keys, as text. Unset fields are empty.
 std::map<std::string, std::string> keys_in(const NodeConfig& given) {
   const auto number = [](u64 value) { return value == 0 ? "" : std::to_string(value); };
   std::string peers;
@@ -48,7 +48,7 @@ std::map<std::string, std::string> keys_in(const NodeConfig& given) {
           {"listen_clients", given.listen_clients}};
 }
 
-/// A node with two free ports of the loopback.
+/// A node configuration with two free loopback ports.
 NodeConfig local_node(const std::string& data_dir) {
   const auto held = std::make_shared<std::vector<real::HeldPort>>();
   const auto take_address = [&] {

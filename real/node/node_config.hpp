@@ -1,4 +1,4 @@
-// From the configuration that a user gives to a Node to that of its server.
+// Converts the public NodeConfig into the server's Config.
 #pragma once
 
 #include "real/config/config.hpp"

@@ -77,7 +77,7 @@ void NodeThread::send(LocalCall call) {
     if (!closed_.empty()) throw Unavailable{closed_};
     call.deadline = monotonic_now() + patience_;
     new_calls_.push_back(std::move(call));
-    if (new_calls_.size() > 1) return;  // The first one has woken the thread.
+    if (new_calls_.size() > 1) return;  // An earlier call has already woken the thread.
   }
   wake();
 }
@@ -121,7 +121,7 @@ void NodeThread::reload() {
   if (!read) throw std::runtime_error{read.error().text};
 }
 
-// ---- On its own thread -------------------------------------------------------------------------
+// ---- Run on the node's thread ----------------------------------------------------------------
 
 void NodeThread::run() {
   const ThreadLog log{config_.log_level, std::bind_front(&CallbackThread::log, &callback_thread_)};
@@ -158,7 +158,7 @@ void NodeThread::run() {
 /// Returns why the node has failed; empty if it was asked to stop.
 std::string NodeThread::serve() {
   complete_node_config(config_);
-  std::error_code unreachable;  // Then opening the directory says why.
+  std::error_code unreachable;  // Such an error is reported later, when the directory is opened.
   if (!config_.options.bootstrap && !std::filesystem::exists(config_.data_dir, unreachable) &&
       !unreachable) {
     return "there is no directory " + config_.data_dir + std::string{kBootstrapAdvice};

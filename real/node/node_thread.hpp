@@ -15,10 +15,10 @@
 
 namespace snowflk::real {
 
-/// Any thread but its own may call it.
+/// The public methods are thread-safe, but must not be called from the node's own thread.
 class NodeThread final : private Resident {
  public:
-  /// Throws std::invalid_argument. `callback_thread` outlives the value.
+  /// Throws std::invalid_argument. `callback_thread` must outlive this object.
   NodeThread(const AnyType& type, const NodeConfig& config, detail::AnyCallbacks callbacks,
              CallbackThread& callback_thread);
   NodeThread(const NodeThread&) = delete;
@@ -26,31 +26,31 @@ class NodeThread final : private Resident {
   ~NodeThread() { stop(); }
 
   void start() { thread_ = std::thread{&NodeThread::run, this}; }
-  /// Returns when the node has read its directory, or throws why it cannot.
+  /// Blocks until the node has loaded its directory. Throws if startup fails.
   void await_start() { started_.get(); }
-  /// It takes no more calls, and begins to stop.
+  /// Rejects further calls and starts shutting down.
   void close();
-  /// Returns when the thread has ended, and so have all calls.
+  /// Blocks until the thread has exited and all calls have completed.
   void stop();
 
   [[nodiscard]] const kv::Service& service() const { return *service_; }
-  /// Gives `call` its deadline, and to the node. Throws Unavailable if the node has stopped.
+  /// Sets the deadline of `call` and queues it. Throws Unavailable if the node has stopped.
   void send(LocalCall call);
-  /// As of now, or of the stop.
+  /// The current status, or the final one if the node has stopped.
   snowflk::NodeStatus status();
-  /// As StatusSource::survey(). Throws Unavailable if the node has stopped.
+  /// See `StatusSource::survey`. Throws Unavailable if the node has stopped.
   std::vector<Report> survey();
-  /// As AnyNode::reload().
+  /// See AnyNode::reload().
   void reload();
 
  private:
   using Task = std::move_only_function<void(Server&)>;
 
-  /// False: the server has ended. Else `look` has run on its thread.
+  /// Runs `look` on the server's thread and waits for it. Returns false if the server has stopped.
   bool look_at_server(const std::function<void(Server&)>& look);
   void wake();
 
-  // ---- On its own thread ---------------------------------------------------------------------
+  // ---- Run on the node's thread --------------------------------------------------------------
   void run();
   std::string serve();
   void on_wake(Server& server);
@@ -70,14 +70,14 @@ class NodeThread final : private Resident {
   std::shared_future<void> started_ = start_.get_future();
   bool has_started_ = false;
   bool is_stopping_ = false;
-  bool has_news_ = false;  // The leader has changed since settle().
+  bool has_news_ = false;  // the leader changed, so pending calls must be polled
   std::mutex joining_;
   std::thread thread_;
 
-  std::mutex mutex_;  // for the rest
+  std::mutex mutex_;  // guards the members below
   std::vector<LocalCall> new_calls_;
   std::vector<Task> tasks_;
-  std::string closed_;  // why it takes no more calls; empty: it does
+  std::string closed_;  // why new calls are rejected; empty while open
   bool has_ended_ = false;
   snowflk::NodeStatus last_status_;
 };

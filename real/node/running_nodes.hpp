@@ -1,11 +1,12 @@
-// A process with the threads of a snowflk::Node must not fork.
+// Counts running snowflk::Node instances. They have threads, so the process must not fork while one
+// runs.
 #pragma once
 
 #include <cstddef>
 
 namespace snowflk::real {
 
-/// How many Nodes of this process have begun, and have not been stopped or destroyed.
+/// The number of Nodes in this process that have not been stopped or destroyed.
 std::size_t running_nodes();
 
 }  // namespace snowflk::real

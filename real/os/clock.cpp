@@ -21,8 +21,7 @@ timespec read_clock(clockid_t clock) {
 }  // namespace
 
 Instant monotonic_now() {
-  // BOOTTIME also counts while the machine sleeps, so a laptop that wakes up sees old deadlines
-  // pass.
+  // CLOCK_BOOTTIME keeps counting during suspend, so timers that expired meanwhile fire on resume.
   const timespec time = read_clock(CLOCK_BOOTTIME);
   return Instant{static_cast<i64>(time.tv_sec) * 1'000'000'000 + time.tv_nsec};
 }

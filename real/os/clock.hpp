@@ -12,10 +12,10 @@ WallTime wall_now();
 node::Now now();
 void sleep_for(Duration span);
 
-/// 64 unpredictable bits from the kernel. Ends the process if there are none.
+/// 64 random bits from the kernel. Aborts if getrandom() fails.
 u64 entropy();
 
-/// "2030-01-31T12:00:00". `time`: in seconds since 1970.
+/// Formats Unix seconds as "2030-01-31T12:00:00".
 std::string utc_text(i64 time);
 
 }  // namespace snowflk::real

@@ -1,4 +1,4 @@
-// An owned file descriptor, and failures as sentences.
+// An RAII file descriptor, and the error type used throughout real/.
 #pragma once
 
 #include <unistd.h>
@@ -12,17 +12,17 @@
 
 namespace snowflk::real {
 
-/// Says what went wrong, in one sentence for people, without a full stop.
+/// An error with a human-readable message (no trailing full stop).
 struct Failure {
   std::string text;
-  bool lasting = false;  // the same try will fail again
+  bool lasting = false;  // retrying will not help
   int error = 0;         // the errno, if a system call has failed
 };
 
 template <class T>
 using Result = std::expected<T, Failure>;
 
-/// The error of a Result.
+/// Builds a failed Result.
 inline std::unexpected<Failure> fail(std::string text, bool lasting = false) {
   return std::unexpected{Failure{.text = std::move(text), .lasting = lasting}};
 }
@@ -41,7 +41,7 @@ inline std::unexpected<Failure> fail_errno(std::string_view what, int error = er
   return std::unexpected{system_failure(what, error)};
 }
 
-/// Closes what it holds. Holds nothing when negative.
+/// Owns a file descriptor and closes it on destruction. A negative value means none.
 class Fd {
  public:
   Fd() = default;

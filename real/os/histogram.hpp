@@ -11,7 +11,7 @@ namespace snowflk::real {
 
 struct Histogram {
   static constexpr std::size_t kBounds = 17;
-  /// The longest duration in `bucket`. The bucket kBounds has all longer ones.
+  /// The inclusive upper bound of `bucket`. Bucket kBounds counts everything longer.
   static constexpr Duration bound(std::size_t bucket) { return Duration{i64{125'000} << bucket}; }
 
   void add(Duration span) {

@@ -1,7 +1,6 @@
-// The server's log: lines for the whole process, or wherever a thread sends its own.
+// Diagnostic logging: one logger for the process, which a thread can override.
 //
-// Only log.cpp includes the library that writes them: it has all its code in headers, and every
-// file that includes them compiles it again.
+// Only log.cpp includes spdlog, because it is header-only and slow to compile.
 #pragma once
 
 #include <functional>
@@ -16,17 +15,17 @@ namespace snowflk::real {
 
 enum class LogLevel : u8 { trace, debug, info, warn, error };
 
-/// Starts the log for lines of `level` ("trace" to "error", or "off") and above. Lines show `self`.
-/// They go to `write`, which returns false if it drops one. The log then says how many it lacks.
+/// Starts logging at `level` ("trace" to "error", or "off") and above, tagging lines with `self`.
+/// `write` returns false if it drops a line; the number dropped is logged later.
 void start_log(std::string_view level, NodeId self, bool as_json,
                std::function<bool(std::string_view)> write);
-/// From now on the log takes no lines.
+/// Turns logging off.
 void end_log();
 u64 dropped_log_lines();
-/// A line of a log in JSON, with the present time, and without its end.
+/// Formats a JSON log line with the current time and no trailing newline.
 std::string json_log_line(LogLevel level, NodeId self, std::string_view message);
 
-/// While it lives, the lines of the thread that has made it go to `write` and nowhere else.
+/// Redirects the current thread's log output to `write` for this object's lifetime.
 class ThreadLog {
  public:
   using Write = std::function<void(std::string_view level, std::string_view line)>;
@@ -40,7 +39,7 @@ class ThreadLog {
   void write(LogLevel level, std::string_view line) const;
 
  private:
-  std::size_t least_;  // the number of a LogLevel; a larger one: none is written
+  std::size_t least_;  // minimum LogLevel; a value above `error` means off
   Write write_;
 };
 

@@ -18,11 +18,11 @@ struct LogWriter::Backlog {
   int descriptor = -1;
   std::mutex mutex;
   std::condition_variable changed;
-  std::deque<std::string> lines;  // The first one stays while it is written.
+  std::deque<std::string> lines;  // the front line stays queued while it is written
   std::size_t bytes = 0;
   bool is_closed = false;
 
-  // Each line has its own call, so that the lines of several processes do not mix in a pipe.
+  // One write() per line, so that lines from several processes do not interleave in a pipe.
   void write_out(std::string_view line) const {
     while (!line.empty()) {
       const ssize_t count = ::write(descriptor, line.data(), line.size());
@@ -81,7 +81,8 @@ bool LogWriter::write(std::string_view line) {
   backlog_->bytes += line.size();
   lock.unlock();
   backlog_->changed.notify_all();
-  // A file takes a line at once unless its disk stalls. So a crash cannot lose the line before it.
+  // Writes to a regular file rarely block, so wait briefly: a crash then does not lose the last
+  // line.
   if (is_file_ && was_idle) flush(milliseconds(20));
   return true;
 }

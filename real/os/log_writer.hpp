@@ -1,4 +1,4 @@
-// Writes lines to a descriptor on a thread of its own, so that a reader who stalls holds up nobody.
+// Writes log lines on a dedicated thread, so that a stalled reader cannot block the server.
 #pragma once
 
 #include <memory>
@@ -14,22 +14,22 @@ class LogWriter {
  public:
   static constexpr std::size_t kBacklogBytesMax = 1 << 20;
 
-  /// Borrows `descriptor` for as long as a write to it may hang.
+  /// Does not own `descriptor`, which must stay open as long as a write may be blocked on it.
   explicit LogWriter(int descriptor);
   LogWriter(const LogWriter&) = delete;
   LogWriter& operator=(const LogWriter&) = delete;
-  /// Abandons the lines that still wait.
+  /// Drops any queued lines.
   ~LogWriter();
 
   Result<void> start();
-  /// False: the backlog is full, and `line` is dropped. Any thread may call it.
+  /// Queues `line`, or drops it and returns false if the backlog is full. Thread-safe.
   bool write(std::string_view line);
-  /// Waits until all lines are written. False: that takes longer than `patience`.
+  /// Waits until all lines are written. Returns false on timeout.
   bool flush(Duration patience);
 
  private:
   struct Backlog;
-  std::shared_ptr<Backlog> backlog_;  // A thread that hangs outlives the writer.
+  std::shared_ptr<Backlog> backlog_;  // shared, because a blocked thread may outlive this object
   std::thread thread_;
   bool is_file_ = false;
 };

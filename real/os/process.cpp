@@ -16,7 +16,7 @@ namespace {
   constexpr int kCannotStart = 127;
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (::getppid() != parent) ::_exit(kCannotStart);  // The parent ended before prctl.
-  ::setpgid(0, 0);  // Ctrl-C reaches only the parent, which decides.
+  ::setpgid(0, 0);  // Use a new process group, so that Ctrl-C reaches only the parent.
   // A handler of the parent would swallow a signal that is meant for the new program.
   for (const int signal : {SIGTERM, SIGINT, SIGHUP, SIGPIPE}) ::signal(signal, SIG_DFL);
   sigset_t none;

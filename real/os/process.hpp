@@ -1,4 +1,4 @@
-// Starts a child process, which never outlives us, signals it and waits for it by its id.
+// Starts, signals and waits for a child process, which never outlives its parent.
 #pragma once
 
 #include <sys/types.h>
@@ -14,21 +14,21 @@ namespace snowflk::real {
 /// How a process ended.
 struct ProcessEnd {
   int exit_code = 0;
-  int signal = 0;  // the signal that ended it; 0: it has exited
+  int signal = 0;  // the terminating signal, or 0 for a normal exit
 };
 /// "with exit code 2", "by signal 9".
 std::string text_of(ProcessEnd end);
 
-/// What is unusual about a child.
+/// Optional settings for a child process.
 struct ProcessSettings {
-  std::string errors{};    // a file for its standard error; empty: the log
-  std::string variable{};  // "NAME=value", for its environment
+  std::string errors{};    // file for standard error; defaults to the log file
+  std::string variable{};  // an extra environment variable, as "NAME=value"
 };
 
 class Process {
  public:
-  /// Starts `words`, the program's path first, in a process group of its own. Its standard output
-  /// and error are appended to `log`. When the thread that started it ends, the kernel kills it.
+  /// Runs the command line `words` in a new process group, appending its standard output and error
+  /// to the file `log`. The kernel kills the child when the calling thread exits.
   static Result<Process> start(std::vector<std::string> words, const std::string& log,
                                const ProcessSettings& settings = {});
 
@@ -36,16 +36,16 @@ class Process {
   Process& operator=(Process&& other) noexcept;
   Process(const Process&) = delete;
   Process& operator=(const Process&) = delete;
-  /// Kills it, if it runs, and waits for it.
+  /// Kills the process if it is still running, and reaps it.
   ~Process();
 
   [[nodiscard]] pid_t id() const { return id_; }
   [[nodiscard]] bool running();
   /// Does nothing if the process has ended.
   void signal(int number);
-  /// How the process has ended; nothing while it runs.
+  /// The exit status, or nullopt while the process is running.
   std::optional<ProcessEnd> ended();
-  /// Waits up to `milliseconds` for its end.
+  /// Waits up to `milliseconds` for the process to exit.
   std::optional<ProcessEnd> wait(int milliseconds);
 
  private:

@@ -7,8 +7,8 @@ namespace {
 
 constexpr Duration kWaitMin = seconds(1);
 constexpr Duration kWaitMax = seconds(60);
-constexpr Duration kForgottenAfter =
-    seconds(10);  // after this long without a refusal, the backoff starts again
+/// The backoff resets after this long without an occurrence.
+constexpr Duration kForgottenAfter = seconds(10);
 
 }  // namespace
 
@@ -33,7 +33,7 @@ std::optional<std::string> Refusals::tell(Instant now, std::string_view what) {
   return text;
 }
 
-// A stranger may choose a part of the reason. So past a number of them, all share one limit.
+// A remote host can influence the reason, so bound the map: further reasons share one limit.
 void RepeatedLines::log(LogLevel level, Instant now, std::string_view reason,
                         std::string_view line) {
   constexpr std::size_t kReasonsMax = 32;

@@ -1,4 +1,4 @@
-// Limits the log lines about a failure that repeats: one at once, then ever fewer.
+// Rate-limits log messages about a recurring failure, with exponential backoff.
 #pragma once
 
 #include <map>
@@ -13,7 +13,7 @@ namespace snowflk::real {
 
 class Refusals {
  public:
-  /// The line to log about a refusal at `now`; nothing if the last line is recent.
+  /// Returns the line to log for an occurrence at `now`, or nullopt if it is suppressed.
   std::optional<std::string> tell(Instant now, std::string_view what);
 
  private:
@@ -23,7 +23,8 @@ class Refusals {
   u64 untold_ = 0;
 };
 
-/// Logs what a stranger can repeat. Each reason is limited by itself, so that one hides no other.
+/// Rate-limits messages that remote hosts can trigger. Each reason has its own limit, so that one
+/// cannot hide another.
 class RepeatedLines {
  public:
   void log(LogLevel level, Instant now, std::string_view reason, std::string_view line);

@@ -1,4 +1,4 @@
-// Starts threads that take none of the program's signals.
+// Starts threads with asynchronous signals blocked.
 #pragma once
 
 #include <signal.h>
@@ -11,8 +11,8 @@
 
 namespace snowflk::real {
 
-/// Threads that begin while it lives get none of the program's signals. A write beyond `ulimit -f`
-/// is then a failed call like any other.
+/// Blocks asynchronous signals for this object's lifetime, so that new threads inherit the mask. On
+/// those threads, a write beyond `ulimit -f` returns an error instead of raising SIGXFSZ.
 class BlockedSignals {
  public:
   BlockedSignals() {

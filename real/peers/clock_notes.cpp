@@ -8,7 +8,7 @@ namespace snowflk::real {
 namespace {
 
 constexpr i64 kAheadMs = 1000;
-constexpr i64 kApartMs = 400;  // With the default timeouts, refusals begin at 500 ms.
+constexpr i64 kApartMs = 400;  // With default timeouts, a skew of 500 ms can get writes rejected.
 
 WallTime time_in(const Report& node, std::string_view line) {
   return {static_cast<i64>(std::min<u64>(node.number(line), INT64_MAX / 4))};
@@ -30,7 +30,7 @@ std::string lead_note(WallTime stamp, WallTime wall) {
 
 std::string clock_note(const Report& node, std::span<const Report> members) {
   if (node.number("wall_ms") == 0) return {};
-  int agreeing = 0;  // less those that differ
+  int agreeing = 0;  // members that agree, minus those that disagree
   const Report* other = nullptr;
   for (const Report& member : members) {
     if (member.number("wall_ms") == 0) continue;

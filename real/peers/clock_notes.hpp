@@ -1,4 +1,4 @@
-// What an operator must know about the clocks of a cluster. An empty note says that all is well.
+// Clock skew warnings for operators. An empty string means no warning.
 #pragma once
 
 #include <span>
@@ -8,9 +8,9 @@
 
 namespace snowflk::real {
 
-/// Whether the last stamp of the log is ahead of a wall clock.
+/// Warns if the log's latest timestamp is more than a second ahead of the wall clock.
 std::string lead_note(WallTime stamp, WallTime wall);
-/// Whether the clock of `node` differs from half of `members` or more, or else is behind the log.
+/// Warns if the clock of `node` disagrees with at least half of `members`, or is behind the log.
 std::string clock_note(const Report& node, std::span<const Report> members);
 
 }  // namespace snowflk::real

@@ -3,7 +3,7 @@
 namespace snowflk::real {
 namespace {
 
-/// The bytes of ordered frames that the stream may hold: a later urgent frame waits for them.
+/// Limit on ordered frames in the stream's buffer, where urgent frames can no longer overtake them.
 constexpr std::size_t kOnItsWayBytes = 64 << 10;
 
 }  // namespace

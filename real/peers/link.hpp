@@ -1,7 +1,7 @@
-// The connection to one peer: its state, the time of its last sign of life, the frames to send.
+// The connection to one peer: its handshake state, liveness timestamps and send queue.
 //
-// It is a record; the logic is in links.hpp. Short urgent frames overtake the long ones, so that a
-// vote or an acknowledgment never waits behind megabytes of entries.
+// The logic is in links.hpp. Short urgent frames overtake long ones, so that a vote or an
+// acknowledgment never waits behind megabytes of entries.
 #pragma once
 
 #include <deque>
@@ -15,10 +15,10 @@
 namespace snowflk::real {
 
 enum class LinkState : u8 {
-  connecting,  // dialled; the other end has not accepted yet
-  greeting,    // the other end has not sent its hello yet
-  naming,      // it has sent its hello, and must say next what it replicates
-  up,          // other frames may follow
+  connecting,  // outgoing TCP connect in progress
+  greeting,    // waiting for the peer's hello
+  naming,      // waiting for the peer to announce its replicated type
+  up,          // handshake complete
 };
 
 struct Link {
@@ -27,29 +27,29 @@ struct Link {
 
   /// Queues `frame` behind all earlier ones.
   void send_in_order(Bytes frame);
-  /// Queues `frame` ahead of those of send_in_order() that the stream does not have yet.
+  /// Queues `frame` ahead of the ordered frames that are not yet in the stream's buffer.
   void send_ahead(Bytes frame) { stream.output.append(frame); }
-  /// Sends as much as the other end takes.
+  /// Sends as much as the socket accepts.
   Stream::Health flush();
   /// The bytes that wait to be sent.
   [[nodiscard]] u64 waiting() const { return stream.output.size() + later_bytes; }
 
   u64 number;
   Stream stream;
-  std::deque<std::vector<std::byte>> later;  // frames, in order; none while `stream` has room
+  std::deque<std::vector<std::byte>> later;  // ordered frames that did not fit into `stream`
   u64 later_bytes = 0;
   LinkState state = LinkState::greeting;
-  NodeId peer;  // nobody: accepted, and its hello has not come yet
+  NodeId peer;  // unset on an incoming connection until its hello arrives
   bool dialled = false;
-  u16 minor = 0;              // of its hello
-  u64 epoch = 0;              // by which the core knows it; 0: it does not
-  Instant heard;              // when bytes last came
+  u16 minor = 0;              // protocol version from the peer's hello
+  u64 epoch = 0;              // identifies this connection to the core; 0 if not reported
+  Instant heard;              // when the last frame arrived
   Instant pinged;             // when we last sent a ping
-  bool passed_over = false;   // it has sent a frame of an unknown kind
-  Report report;              // what the peer has last said of itself
-  Instant reported = kNever;  // when that came; never: it has not
-  bool owes_report = false;   // it was asked, and has not answered
-  std::string ending;         // why to close it at the end of the turn; empty: do not
+  bool passed_over = false;   // a frame of an unknown kind was skipped and logged
+  Report report;              // the peer's latest status report
+  Instant reported = kNever;  // when that report arrived
+  bool owes_report = false;   // a status request is outstanding
+  std::string ending;         // if nonempty, why the link will be closed in this loop iteration
 };
 
 }  // namespace snowflk::real

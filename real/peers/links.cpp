@@ -8,7 +8,7 @@
 namespace snowflk::real {
 namespace {
 
-constexpr u64 kOwnLinks = 8;  // Further ones share the descriptors of strangers.
+constexpr u64 kOwnLinks = 8;  // Further links use the descriptor budget for non-members.
 
 }  // namespace
 
@@ -112,13 +112,13 @@ Instant Links::deadline() const {
   return first;
 }
 
-// ---- The end of a turn -----------------------------------------------------------------------
+// ---- End of an event loop iteration ----------------------------------------------------------
 
 bool Links::settle(Instant now) {
   ending_.clear();
   for (auto& [number, link] : links_) {
     const bool is_connected = link.state != LinkState::connecting;
-    // Frames from before the end are still sent: the other end may log why.
+    // Flush even a closing link, so that the peer can log what went wrong.
     if (is_connected && link.flush() == Stream::Health::closed) end(link, link.stream.why_closed());
     if (!link.ending.empty()) ending_.push_back(number);
   }
@@ -128,7 +128,7 @@ bool Links::settle(Instant now) {
   return stepped;
 }
 
-/// True if it has stepped the core.
+/// Returns true if it passed PeerDown to the core.
 bool Links::close(u64 number, Instant now) {
   const auto found = links_.find(number);
   const Link& link = found->second;
@@ -150,7 +150,7 @@ bool Links::close(u64 number, Instant now) {
     dial_later(*peer, now);
   }
   if (has_failed_tls) peer->tries_plain = config_.tls_peers == TlsMode::optional;
-  // The log tells of a peer that is back but refused, once for each reason.
+  // Reset the count, so that a lost link and each new kind of TLS failure is logged once.
   if (was_up || (has_failed_tls && std::exchange(peer->refusal, why) != why)) peer->failures = 0;
   if (peer->link == 0) log_failure(*peer, why, now);
   if (epoch == 0) return false;

@@ -1,20 +1,19 @@
-// The links to all peers: opens them, exchanges hellos and frames, and replaces those that break.
+// The peer transport: connects to peers, performs the handshake, exchanges frames and reconnects.
 //
-// Two nodes share one connection. It carries both channels of the core: datagrams, which are
-// dropped if the peer does not read, and the stream, which breaks when the connection ends. This
-// part only cuts the bytes into frames and checks the sender; the core checks the rest. A link that
-// misbehaves is closed, with the reason in the log.
+// Each pair of nodes shares one TCP connection (a link). It carries both of the core's channels:
+// datagrams, which are dropped if the peer falls behind, and the ordered stream, which breaks when
+// the connection closes. This layer only splits bytes into frames and checks the sender; the core
+// validates the rest. A misbehaving link is closed and the reason is logged.
 //
-// The node with the higher id dials. Where members can change, it may not know the other's address,
-// so the lower one dials too, a little later. If both succeed, the link of the higher one stays. A
-// node that is not listed may connect: it may be a newcomer, or a member that this node does not
-// know yet.
+// The node with the higher id dials. Once membership can change, it may not know the other's
+// address, so the lower id also dials after a delay. If both succeed, the higher id's connection
+// wins. Unlisted nodes may connect: they may be joining, or be members that this node has not
+// learned of yet.
 //
-// With TLS, the certificate of each end must name the cluster and the node of its hello. Where TLS
-// is optional, a node dials with it, and once without after each handshake that has failed.
+// With TLS, each side's certificate must match the cluster and node ids in its hello. If TLS is
+// optional, a node dials with TLS and tries plaintext once after each failed handshake.
 //
-// links.cpp makes, watches and closes links. links_dialling.cpp, links_greeting.cpp and
-// links_frames.cpp have the rest.
+// The implementation is split over links.cpp (lifecycle and timeouts) and links_*.cpp.
 #pragma once
 
 #include <functional>
@@ -36,8 +35,8 @@
 
 namespace snowflk::real {
 
-/// The members of a cluster that began with one node dial that node at least so often. If it has
-/// lost its disk and begins anew, it must hear of them before it serves a client.
+/// Redial interval for the sole initial member of a cluster. If that node loses its disk and
+/// bootstraps again, it must hear from the other members before it serves any client.
 inline constexpr Duration kFounderDial = milliseconds(100);
 
 /// Which of the listed peers a node dials.
@@ -45,26 +44,26 @@ enum class Dialling : u8 { lower_ids, all, none };
 
 class Links {
  public:
-  /// Takes the port. No peer is accepted or dialled until open().
-  /// All arguments outlive the value.
+  /// Binds the peer port. No peer is accepted or dialled until open(). All arguments must outlive
+  /// the result.
   static Result<std::unique_ptr<Links>> start(const Config& config, const Secrets& secrets,
                                               Poller& poller, StepTarget& target);
 
   void open();
-  /// Later connections name this version of a user's type.
+  /// Sets the version of the user-defined type that later handshakes announce.
   void set_type_version(u32 version) { type_version_ = version; }
-  /// From now on these are the listed peers, instead of those in `config`. No link is closed: a
-  /// member that was removed learns that on its link.
+  /// Replaces the peer list. Existing links stay open, so that a removed member can learn of its
+  /// removal.
   void follow(std::span<const Member> listed, Dialling dialling, Instant now);
-  /// The secrets were read again. Closes the links that they no longer allow.
+  /// Call after reloading certificates. Closes links whose CA is no longer trusted.
   void follow_secrets();
-  /// As if the network around this node were cut: no peer reaches it, and it reaches none.
+  /// Starts or ends a simulated partition that isolates this node from all peers.
   void cut_off(bool cut);
   [[nodiscard]] bool is_cut_off() const { return cut_off_; }
 
   // ---- Events of the poller -----------------------------------------------------------------
   void on_listener(Instant now);
-  /// Takes the addresses of peers that were found.
+  /// Handles completed DNS lookups.
   void on_names(Instant now);
   void on_ready(const Ready& ready, Instant now);
   /// Dials peers, pings silent ones, and closes links that were silent for too long.
@@ -74,60 +73,61 @@ class Links {
 
   // ---- Effects of the core ------------------------------------------------------------------
   void send(const node::Send& send);
-  /// The core has refused a frame of `peer`. Skips the frame, or closes the link at the end of the
-  /// turn: wire::ends_stream() decides.
+  /// Call when the core rejects a frame from `peer`. Depending on `wire::ends_stream`, skips the
+  /// frame or schedules the link to close.
   void refuse_frame(NodeId peer, wire::FrameFault fault);
-  /// Closes the link to `peer` at the end of the turn.
+  /// Closes the link to `peer` at the end of this event loop iteration.
   void refuse(NodeId peer, std::string_view why);
 
-  // ---- The end of a turn --------------------------------------------------------------------
-  /// Sends the waiting frames and closes links. Steps the core with PeerDown; frames that come of
-  /// it wait for the next call. True if there is work for another call.
+  // ---- End of an event loop iteration -------------------------------------------------------
+  /// Sends queued frames and closes failed links, passing PeerDown to the core. That can queue more
+  /// frames, so it returns true if it should be called again.
   bool settle(Instant now);
 
   // ---- Reports -------------------------------------------------------------------------------
-  /// `describe` makes this node's report, whenever a peer asks for it.
+  /// Sets the function that builds this node's status report when a peer requests it.
   void answer_with(std::function<Report()> describe) { describe_ = std::move(describe); }
   void ask_for_report(NodeId peer);
   void ask_for_reports();
   /// The peers whose links are up, listed or not, ascending.
   [[nodiscard]] std::vector<NodeId> connected() const;
-  /// The numbers that two nodes use at once.
+  /// Node ids that two nodes appear to be using at the same time.
   [[nodiscard]] std::vector<NodeId> contested(Instant now) const;
-  /// Null unless it is up.
+  /// Returns null unless the link to `id` is up.
   [[nodiscard]] const Link* link_to(NodeId id) const;
 
   /// How many frames of unknown kinds were skipped. Newer versions send them.
   [[nodiscard]] u64 frames_passed_over() const { return frames_passed_over_; }
-  /// How many connections were refused for their TLS, or for the lack of it.
+  /// The number of connections rejected for failed or missing TLS.
   [[nodiscard]] u64 handshakes_refused() const { return handshakes_refused_; }
   [[nodiscard]] bool is_exposed() const { return port_.is_exposed(); }
   [[nodiscard]] bool is_up(NodeId peer) const { return link_to(peer) != nullptr; }
   [[nodiscard]] std::string listening_at() const { return port_.text(); }
-  /// Whether the node's own name leads to the loopback, but another member's does not. The port is
-  /// then open at all addresses of the machine.
+  /// Whether the port was rebound to the wildcard address, because this node's name resolves to
+  /// loopback while another member is remote.
   [[nodiscard]] bool is_widened() const { return widened_; }
 
  private:
   struct Peer {
     NodeId id;
-    Address address{};         // not given: it is not known
-    bool listed = false;       // if not, it is forgotten when its link ends
-    bool asked = false;        // its address is being looked up
-    std::size_t tries = 0;     // how often it was dialled
-    u64 link = 0;              // the number of its link that is up; 0: it has none
-    u64 dialled = 0;           // the same for the link that we have dialled, until that is up
-    u64 epochs = 0;            // that of its last link
-    Instant dial_at{0};        // only if we dial it
-    Duration backoff{0};       // before the next dial
-    bool tries_plain = false;  // Its last handshake has failed, and TLS is optional.
-    std::string refusal{};     // what was last logged about its TLS
-    u64 failures = 0;          // since it was last up
-    u64 takeovers = 0;         // how often in a row a new link has soon replaced a live one
+    Address address{};         // unset if unknown
+    bool listed = false;       // unlisted peers are dropped when their link closes
+    bool asked = false;        // a DNS lookup is in progress
+    std::size_t tries = 0;     // number of connection attempts
+    u64 link = 0;              // number of the established link, or 0
+    u64 dialled = 0;           // number of the outgoing link that is not up yet, or 0
+    u64 epochs = 0;            // epoch of the latest link
+    Instant dial_at{0};        // time of the next connection attempt
+    Duration backoff{0};       // current reconnect delay
+    bool tries_plain = false;  // TLS is optional and the last handshake failed
+    std::string refusal{};     // the last TLS error that was logged
+    u64 failures = 0;          // failures since the link was last up
+    u64 takeovers = 0;         // times in quick succession that a new link replaced a live one
     Instant contested_until{0};
 
     [[nodiscard]] bool is_contested(Instant now) const {
-      return takeovers > 4 && now < contested_until;
+      constexpr u64 kTakeoversTolerated = 4;
+      return takeovers > kTakeoversTolerated && now < contested_until;
     }
   };
 
@@ -185,12 +185,12 @@ class Links {
   u64 handshakes_refused_ = 0;
   RepeatedLines refusals_;
   u64 last_number_ = 0;
-  u64 forgotten_epochs_ = 0;  // the highest of a forgotten peer, because the core may remember it
+  u64 forgotten_epochs_ = 0;  // highest epoch of any dropped peer, so that epochs are not reused
   Dialling dialling_ = Dialling::lower_ids;
   std::function<Report()> describe_;
-  std::vector<Peer> peers_;  // ascending
+  std::vector<Peer> peers_;  // sorted by id
   std::map<u64, Link> links_;
-  std::vector<u64> ending_;  // scratch of settle()
+  std::vector<u64> ending_;  // scratch list of links to close
 };
 
 }  // namespace snowflk::real

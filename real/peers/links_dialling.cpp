@@ -10,7 +10,7 @@ namespace {
 
 constexpr Duration kBackoffMin = milliseconds(20);
 constexpr Duration kBackoffMax = seconds(1);
-constexpr Duration kSecondDial = milliseconds(250);  // for which the lower id lets the higher dial
+constexpr Duration kSecondDial = milliseconds(250);  // head start for the node with the higher id
 
 }  // namespace
 
@@ -135,7 +135,7 @@ void Links::dial(Peer& peer, const Endpoint& endpoint, Instant now) {
   peer.dialled = link->number;
 }
 
-/// Logs one line for a peer that is away, not one for each try to connect.
+/// Logs once per outage, not once per connection attempt.
 void Links::log_failure(Peer& peer, std::string_view why, Instant now) {
   peer.failures += 1;
   if (peer.failures > 1) return;

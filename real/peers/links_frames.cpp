@@ -1,4 +1,4 @@
-// The frames of a link: those of the core, pings and reports.
+// Sends and receives frames on established links: core messages, pings and status reports.
 #include <variant>
 
 #include "core/base/assert.hpp"
@@ -32,7 +32,7 @@ void Links::on_ready(const Ready& ready, Instant now) {
     if (ready.writable) on_connected(link);
     return;
   }
-  if (!ready.readable) return;  // There is room to write: settle() sends.
+  if (!ready.readable) return;  // Only writable: output is flushed later in this iteration.
   const auto health = link.stream.receive(kInputMax);
   if (link.state != LinkState::up) check_tls(link);
   read_frames(link, now);
@@ -54,7 +54,7 @@ void Links::on_frame(Link& link, Bytes frame, Instant now) {
   link.heard = now;
   Bytes rest = frame;
   const auto header = trace::decode<wire::FrameHeader>(rest);
-  SNOWFLK_ASSERT(header.has_value());  // frame_length() has seen a whole one.
+  SNOWFLK_ASSERT(header.has_value());  // frame_length() has checked the header.
   const auto kind = wire::frame_kind(frame);
   if (kind == wire::kKindOf<wire::Hello>) return on_hello(link, frame);
   if (link.state == LinkState::naming || kind == wire::kKindOf<wire::Replicates>) {
@@ -71,7 +71,7 @@ void Links::on_ping(Link& link, Bytes bytes) {
   const auto frame = wire::decode(sender_.cluster, bytes);
   if (!frame) return end(link, fault_text(frame.error()));
   const auto& ping = std::get<wire::Ping>(frame->body);
-  if (ping.answer) return;  // It has already counted as a sign of life.
+  if (ping.answer) return;  // on_frame() has already recorded that the peer is alive.
   wire::encode(sender_, wire::Ping{.token = ping.token, .answer = true}, link.stream.output.back());
 }
 
@@ -112,10 +112,11 @@ void Links::send(const node::Send& send) {
   const u64 waiting = link->waiting() + send.frame.size();
   const u64 room = config_.limits.peer_backlog_bytes_max;
   if (send.channel == node::Channel::datagram) {
-    if (waiting > room) return;  // Raft sends again what is lost.
+    if (waiting > room) return;  // Raft retransmits lost messages.
   } else {
     if (send.epoch != link->epoch) return;
-    // Datagrams never fill more than `room`, so the rest are frames of the stream: it is stuck.
+    // Datagrams never use more than `room`, so the excess is stream frames that the peer is not
+    // reading.
     if (waiting > 2 * room) return end(*link, "it does not read what we send");
   }
   if (is_urgent(send)) {

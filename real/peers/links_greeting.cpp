@@ -1,4 +1,4 @@
-// How a connection becomes the link to a peer: TLS, the hello, the type, and which link stays.
+// The peer handshake: TLS, hello, replicated type check, and resolving duplicate connections.
 #include <algorithm>
 #include <system_error>
 
@@ -9,16 +9,18 @@
 namespace snowflk::real {
 
 void Links::on_listener(Instant now) {
-  // One in each turn, so that a member can end its greeting before a crowd pushes it out.
+  // Accept one per loop iteration, so that a member can finish its handshake before a connection
+  // flood evicts it.
   auto fd = port_.accept(now);
-  if (!fd || cut_off_ || !make_room_for_stranger(now)) return;  // This closes it.
+  if (!fd || cut_off_ || !make_room_for_stranger(now)) return;  // Dropping `fd` closes it.
   Link* const link = adopt(std::move(*fd), false, now);
   if (link != nullptr && config_.tls_peers != TlsMode::off) {
     link->stream.offer_tls(*secrets_.tls, true);
   }
 }
 
-/// Connections that say nothing must not keep members out, so the oldest one gives way.
+/// At the limit, evicts the oldest incomplete handshake, so that idle connections cannot lock
+/// members out.
 bool Links::make_room_for_stranger(Instant now) {
   const auto is_greeting = [](const auto& entry) {
     return !entry.second.dialled && entry.second.state != LinkState::up;
@@ -32,7 +34,7 @@ bool Links::make_room_for_stranger(Instant now) {
   return true;
 }
 
-/// Before any frame of a link that is not up is read.
+/// Enforces the tls_peers setting. Called before reading frames during the handshake.
 void Links::check_tls(Link& link) {
   const TlsSession* const tls = link.stream.tls();
   const Bytes unread = link.stream.input.unread();
@@ -99,12 +101,12 @@ void Links::on_hello(Link& link, Bytes bytes) {
   link.state = LinkState::naming;
 }
 
-/// The first frame behind the hello, if this program or the peer's replicates a user's type.
+/// Handles the frame after the hello, if either side replicates a user-defined type.
 void Links::on_type(Link& link, Bytes bytes) {
   const auto frame = wire::decode(sender_.cluster, bytes);
   const auto* said = frame ? std::get_if<wire::Replicates>(&frame->body) : nullptr;
   const std::string theirs{said != nullptr ? as_text(said->type) : std::string_view{}};
-  // The peer may just be behind or ahead. A node stops by itself at a version that it lacks.
+  // Allow other versions of the same type. A node halts if the log needs a version that it lacks.
   const AnyType* const own = config_.service().type();
   const auto differs = typed::program_difference(own, theirs, typed::Growth::refused);
   if (differs && !typed::is_other_version(own, theirs)) return end(link, *differs);
@@ -113,7 +115,7 @@ void Links::on_type(Link& link, Bytes bytes) {
   come_up(link);
 }
 
-/// Empty: `link` may become the link to `from`.
+/// Returns why `link` must not become the link to `from`, or empty if it may.
 std::string_view Links::why_unwanted(const Link& link, NodeId from) const {
   const auto is_of_higher = [&](const Link& it) { return it.dialled == (from < self_); };
   if (const Link* older = link_to(from)) {
@@ -126,13 +128,15 @@ std::string_view Links::why_unwanted(const Link& link, NodeId from) const {
   return "too many nodes that are no members are connected";
 }
 
-/// A node that restarts may replace its link once. Two nodes with one number do so again and again.
+/// Logs the new link and detects duplicate node ids. A restarted node replaces its link once, but
+/// two nodes with the same id keep replacing each other's.
 void Links::note_new_link(Peer& peer, const Link& link) {
   const Instant now = link.heard;
   const std::string from = remote_name(link.stream.fd());
   if (const Link* older = link_to(peer.id); older != nullptr && older->ending.empty()) {
     peer.takeovers = now < peer.contested_until ? peer.takeovers + 1 : 1;
-    peer.contested_until = now + seconds(3);
+    constexpr Duration kTakeoverWindow = seconds(3);
+    peer.contested_until = now + kTakeoverWindow;
     if (peer.is_contested(now)) {
       return refusals_.log(LogLevel::error, now, "contested",
                            fmt::format("two nodes have the number {}, and take the link from each "
@@ -158,8 +162,8 @@ void Links::come_up(Link& link) {
   note_new_link(peer, link);
   if (peer.dialled == link.number) peer.dialled = 0;
   if (const auto older = links_.find(peer.link); older != links_.end()) {
-    // The peer has started again and no longer has the older connection, even if our kernel still
-    // does. The core gets PeerDown for the older one before PeerUp for this one.
+    // The peer restarted, so the old connection is half-open. The core gets PeerDown for it before
+    // PeerUp for the new one.
     end(older->second, "the peer has opened a new connection");
     if (older->second.epoch != 0) {
       target_.step(node::PeerDown{.peer = peer.id, .epoch = older->second.epoch});

@@ -19,9 +19,9 @@ int strength_of_tls(std::string_view mode) {
 }
 
 struct Safeguard {
-  std::string_view line;  // of the report
+  std::string_view line;  // field name in the report
   int (*strength)(std::string_view value);
-  std::string_view sentence;  // It takes the node's value, and that of the others.
+  std::string_view sentence;  // format string; takes the node's value and the others' value
 };
 constexpr std::array kSafeguards{
     Safeguard{"anonymous", strength_of_login,

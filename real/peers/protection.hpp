@@ -1,5 +1,5 @@
-// How well a node guards its ports, as lines of its report. Any member takes any command, so a
-// cluster is only as safe as its weakest member.
+// Compares the security settings (authentication and TLS) in nodes' status reports. Any member
+// accepts any command, so a cluster is only as secure as its weakest member.
 #pragma once
 
 #include <span>
@@ -11,13 +11,14 @@
 
 namespace snowflk::real {
 
-/// A node without a port for clients says nothing of that port.
+/// This node's security settings as report fields. Client settings are omitted if there is no
+/// client port.
 Report protection_of(const Config& config, const Users& users);
 
-/// In what `node` guards less than each of `members`; empty: in nothing. What a node does not
-/// report is not compared.
+/// Describes a setting in which `node` is weaker than all `members`, or returns an empty string.
+/// Unreported settings are not compared.
 std::string weakness_of(const Report& node, std::span<const Report> members);
-/// In what `node` differs from the most of `members`; empty: in nothing.
+/// Describes a setting in which `node` differs from most `members`, or returns an empty string.
 std::string oddity_of(const Report& node, std::span<const Report> members);
 
 }  // namespace snowflk::real

@@ -1,7 +1,7 @@
-// What a node says of itself for `snowflk status`: lines of "name:value".
+// A node's status report for `snowflk status`, as "name:value" lines.
 //
-// A reader passes over the names that it does not know, so versions may differ in them. The text
-// may come from anybody, but holds nothing except printable ASCII and the ends of lines.
+// Readers ignore unknown names, so releases can add fields. Input is untrusted, and is sanitized to
+// printable ASCII and newlines.
 #pragma once
 
 #include <span>
@@ -19,10 +19,10 @@ std::string printable(std::string_view text);
 class Report {
  public:
   Report() = default;
-  /// Takes any bytes.
+  /// Accepts arbitrary bytes, and replaces unprintable ones.
   explicit Report(std::string_view lines);
 
-  /// A long value is cut short.
+  /// Appends a field, truncating a long value.
   void add(std::string_view name, std::string_view value);
   void add(std::string_view name, u64 value) { add(name, std::to_string(value)); }
   void add(std::string_view name, std::span<const NodeId> ids);
@@ -31,7 +31,7 @@ class Report {
   [[nodiscard]] std::string_view lines() const { return lines_; }
   /// The value in the first line of this name; empty if there is none.
   [[nodiscard]] std::string_view text(std::string_view name) const;
-  /// 0 if it is no number.
+  /// Returns 0 if the field is missing or not a number.
   [[nodiscard]] u64 number(std::string_view name) const;
   [[nodiscard]] NodeId id(std::string_view name) const;
   [[nodiscard]] std::vector<NodeId> ids(std::string_view name) const;

@@ -37,7 +37,7 @@ void Client::answer(node::RequestId request, Bytes resp) {
   if (place.reply_size != nullptr) *place.reply_size = resp.size();
   if (request.value == first_request_) {
     if (!place.muted) stream.output.append(resp);
-    place.muted = true;  // It is sent: move_on() must not send it again.
+    place.muted = true;  // Already written, so `move_on` must skip it.
     move_on();
   } else if (!place.muted) {
     place.resp.assign(resp.begin(), resp.end());
@@ -61,7 +61,7 @@ void Client::move_on() {
     Place& place = line_[front_];
     if (!place.muted) stream.output.append(place.resp);
     bytes_in_line_ -= place.resp.size();
-    place.resp = std::vector<std::byte>{};  // Frees its memory now; the queue is cut below.
+    place.resp = std::vector<std::byte>{};  // Free the memory now; the entry is erased later.
     front_ += 1;
     first_request_ += 1;
   }

@@ -1,7 +1,6 @@
-// One client. Its replies leave in the order of its requests.
+// One client connection. Replies are sent in request order.
 //
-// Keeps the queue of requests that have no reply yet; clients.hpp decides when each goes to the
-// core.
+// Holds the queue of unanswered requests; clients.hpp decides when each goes to the core.
 #pragma once
 
 #include <array>
@@ -21,19 +20,20 @@ namespace snowflk::real {
 enum class RequestKind : u8 { read, write };
 inline constexpr std::size_t kRequestKinds = 2;
 
-/// The memory of requests that wait for the core: their own bytes, and those reserved for replies.
+/// Memory charged to requests in flight in the core: their own size, plus space reserved for
+/// replies.
 struct Weight {
-  u64 request_bytes = 0;  // with their estimated work
+  u64 request_bytes = 0;  // includes estimated work (work_estimate.hpp)
   u64 reply_bytes = 0;
-  u64 predicted_bytes = 0;  // the part of reply_bytes that is more than a precaution
+  u64 predicted_bytes = 0;  // the part of reply_bytes predicted for these specific commands
 };
 
 /// The memory of one client, or of all clients, in bytes.
 struct MemoryUse {
   u64 input = 0;      // received and not yet parsed
-  u64 unsent = 0;     // replies that have not been read
-  u64 promised = 0;   // reserved for pending replies
-  u64 predicted = 0;  // see Weight
+  u64 unsent = 0;     // replies not yet sent
+  u64 promised = 0;   // reserved for requests in flight and their replies
+  u64 predicted = 0;  // sum of `Weight::predicted_bytes`
 };
 
 class Client {
@@ -51,18 +51,17 @@ class Client {
   [[nodiscard]] Instant begun(node::RequestId request) const {
     return line_[front_ + (request.value - first_request_)].begun;
   }
-  /// Takes the reply to `request`, as RESP. Sends it at once if it is at the front of the queue.
+  /// Stores the RESP reply to `request`, and outputs it once all earlier requests are answered.
   void answer(node::RequestId request, Bytes resp);
-  /// Takes a reply that did not need the core. It leaves after those of all requests in the queue.
+  /// Queues a locally generated reply behind those of all pending requests.
   void answer_in_turn(Bytes resp, bool muted);
   /// The number of requests in the queue.
   [[nodiscard]] std::size_t unanswered() const { return line_.size() - front_; }
-  /// Whether `request` still waits.
+  /// Whether `request` is still unanswered.
   [[nodiscard]] bool awaits(node::RequestId request) const;
-  /// The memory of all requests that wait for the core.
+  /// The memory charged to this client's requests in flight.
   [[nodiscard]] Weight waiting_weight() const { return weight_; }
-  /// Bytes of replies that the client has not read, including those that must still wait their
-  /// turn.
+  /// Bytes of unsent replies, including those queued behind an unanswered request.
   [[nodiscard]] u64 unsent() const { return stream.output.size() + bytes_in_line_; }
 
   /// Estimates the length of a reply to a request of `kind`. A longer reply raises the estimate at
@@ -72,37 +71,38 @@ class Client {
     return expected_[static_cast<std::size_t>(kind)];
   }
 
-  /// Marks the connection for Clients::settle() to close. Only the first reason is logged.
+  /// Marks the connection to be closed later in this loop iteration. Only the first reason is
+  /// logged.
   void end(std::string_view why) {
     if (ending.empty()) ending = why;
   }
 
-  /// Whether its handshake or its login is still to come (clients_access.cpp).
+  /// Whether the TLS handshake or the login is still pending (clients_access.cpp).
   [[nodiscard]] bool is_stranger() const { return stranger_since != kNever; }
 
   Session& session;
   Stream stream;
   wire::RequestParser parser;
-  RequestKind waiting_kind = RequestKind::read;  // of the requests that wait for the core
-  u32 waiting = 0;                               // how many they are
-  u64 longest_value = 0;                         // that they may make
-  bool held = false;                             // a parsed request waits (Clients::must_wait)
+  RequestKind waiting_kind = RequestKind::read;  // kind of the requests in flight
+  u32 waiting = 0;                               // number of requests in flight
+  u64 longest_value = 0;                         // largest value that those requests may create
+  bool held = false;                             // a parsed request is blocked (Clients::must_wait)
   bool starved = false;           // The client is at a limit, so its input is not parsed for now.
   bool leaving = false;           // read no more; close when all replies are sent
-  bool input_ended = false;       // the client sends no more
+  bool input_ended = false;       // EOF was received
   bool broken = false;            // the connection is dead in both directions
   bool touched = false;           // it is in the list of clients with work to do
-  bool crowded_out = false;       // it waits until other clients use less memory
-  bool awaits_handshake = false;  // It has bytes of a handshake, which wait for their turn.
-  bool awaits_verdict = false;    // The password in its held request is being checked.
-  std::optional<SharedUser> verdict;  // on that password; null: it is wrong
-  u64 demand = 0;  // the memory that its held request waits for; 0: it waits for none
-  u64 rank = 0;    // While it is crowded out, lower ranks go first.
+  bool crowded_out = false;       // blocked until other clients use less memory
+  bool awaits_handshake = false;  // TLS handshake input is waiting to be processed
+  bool awaits_verdict = false;    // a password check is in progress
+  std::optional<SharedUser> verdict;  // result of the password check; null if it failed
+  u64 demand = 0;                     // bytes that the blocked request needs, or 0
+  u64 rank = 0;                       // priority while blocked on memory; lower goes first
   Instant stranger_since = kNever;
-  Instant stalled = kNever;  // The client has read none of its pending replies since then.
-  Instant moved;             // when it last read some of a reply, or its last request began
+  Instant stalled = kNever;  // when sending replies last made progress; kNever if none wait
+  Instant moved;             // time of the last request or successful send
   MemoryUse counted;         // its share of the total in Clients
-  std::string ending;        // This is the reason given to end(). It is empty until then.
+  std::string ending;        // why the connection will be closed; empty otherwise
 
  private:
   struct Place {
@@ -119,7 +119,7 @@ class Client {
   std::vector<Place> line_;
   std::size_t front_ = 0;
   u64 first_request_ = 1;  // the id of line_[front_]
-  u64 bytes_in_line_ = 0;  // of replies
+  u64 bytes_in_line_ = 0;  // bytes of replies buffered in `line_`
   Weight weight_;
   std::array<u64, kRequestKinds> expected_{kFirstReadBytes, kExpectedBytesMin};
 };

@@ -101,9 +101,9 @@ void set_replies(Call& call) {
 
 void refuse_caching(Call& call) { answer_error(call, "ERR client-side caching is not supported"); }
 
-/// The server sends no invalidation messages. Some clients ask for them as they connect, and give
-/// up if that fails. ON OPTIN tracks only what CLIENT CACHING YES announces, and that is refused:
-/// so the answer is OK, and no client caches anything.
+/// The server sends no invalidation messages, but some clients enable tracking on connect and give
+/// up if that fails. ON OPTIN is safe to accept: it tracks keys only after CLIENT CACHING YES,
+/// which we reject, so nothing is ever cached.
 void set_tracking(Call& call) {
   if (call.args.size() < 3) return answer_wrong_arity(call, "tracking");
   const bool opts_in = call.args.size() == 4 && is_word(call.args[3], "optin");
@@ -126,7 +126,7 @@ std::expected<bool, std::string> has(const Session& session, Bytes name, Bytes w
   return std::unexpected{kv::syntax_error().text};
 }
 
-/// Whether `session` fits all `filters`: each is a name and a value.
+/// Whether `session` matches all `filters`, which are name and value pairs.
 std::expected<bool, std::string> has_all(const Session& session, std::span<const Bytes> filters) {
   bool all = true;
   for (std::size_t i = 0; i < filters.size(); i += 2) {
@@ -138,7 +138,7 @@ std::expected<bool, std::string> has_all(const Session& session, std::span<const
   return all;
 }
 
-/// The value of the last SKIPME; yes if there is none. Nothing if one is neither yes nor no.
+/// The value of the last SKIPME option (default yes), or nullopt if one is invalid.
 std::optional<bool> skips_me(std::span<const Bytes> filters) {
   bool skips = true;
   for (std::size_t i = 0; i < filters.size(); i += 2) {
@@ -151,7 +151,7 @@ std::optional<bool> skips_me(std::span<const Bytes> filters) {
 
 void end_session(Call& call, u64 id) {
   if (id == call.session.id) {
-    call.closes = true;  // after its answer
+    call.closes = true;  // after sending the reply
   } else {
     call.ended.push_back(id);
   }
@@ -169,7 +169,7 @@ void kill_by_address(Call& call) {
   answer_ok(call);
 }
 
-/// KILL name value …: closes the connections that fit all filters. The caller's own is spared
+/// KILL name value …: closes the connections that match all filters. The caller's own is skipped
 /// unless SKIPME is no.
 void kill(Call& call) {
   if (call.args.size() < 3) return answer_wrong_arity(call, "kill");
@@ -220,7 +220,7 @@ constexpr std::array<std::string_view, 16> kClientHelp{
 
 struct Subcommand {
   std::string_view name;
-  std::size_t words;  // how many the call has, with CLIENT; 0: any number
+  std::size_t words;  // arity, including CLIENT; 0 means any
   void (*carry_out)(Call&);
 };
 constexpr std::array kSubcommands{

@@ -16,18 +16,18 @@
 namespace snowflk::real {
 namespace {
 
-constexpr u32 kWaitingMax = 256;                    // requests of one client that wait for the core
-constexpr u64 kWaitingBytesMax = 4 << 20;           // their bytes; the last one may exceed it
-constexpr std::size_t kReadAheadBytes = 256 << 10;  // from a client whose requests wait
-constexpr u64 kReplyRoomBytes = 1 << 20;            // replies of one client, present or expected
-constexpr u64 kStrangerReplyBytes = 1 << 10;        // the same before its login
+constexpr u32 kWaitingMax = 256;                    // requests in flight per client
+constexpr u64 kWaitingBytesMax = 4 << 20;           // bytes in flight per client (soft limit)
+constexpr std::size_t kReadAheadBytes = 256 << 10;  // input buffered for a blocked client
+constexpr u64 kReplyRoomBytes = 1 << 20;            // buffered plus expected replies per client
+constexpr u64 kStrangerReplyBytes = 1 << 10;        // reply limit before login
 constexpr int kAcceptsPerTurn = 64;
-constexpr Duration kClientsTurn = milliseconds(5);     // of one settle()
-constexpr Duration kClientsRound = milliseconds(100);  // All busy clients share this time.
+constexpr Duration kClientsTurn = milliseconds(5);     // time budget per pass over the clients
+constexpr Duration kClientsRound = milliseconds(100);  // divided equally among busy clients
 constexpr Duration kLookInterval = milliseconds(100);
 constexpr Duration kBacklogPatience = seconds(1);
 
-/// 40 digits of hexadecimal.
+/// Returns 40 random hex digits.
 std::string random_id() {
   return fmt::format("{:016x}{:016x}{:08x}", entropy(), entropy(), entropy() >> 32);
 }
@@ -95,7 +95,7 @@ void Clients::follow_leader(NodeId leader, std::span<const Member> members, Inst
   }
 }
 
-// ---- Coming and going ------------------------------------------------------------------------
+// ---- Accepting and closing -------------------------------------------------------------------
 
 void Clients::on_listener(Instant now) {
   for (int taken = 0; taken < kAcceptsPerTurn; ++taken) {
@@ -115,7 +115,7 @@ void Clients::on_listener(Instant now) {
 void Clients::turn_away(Fd fd) {
   counters_.connections_rejected += 1;
   constexpr std::string_view kFull = "-ERR max number of clients reached\r\n";
-  // The buffer of a new connection has room for this line. If not, it closes without it.
+  // Best effort: a new socket's send buffer normally has space for this line.
   [[maybe_unused]] const auto sent = ::send(fd.get(), kFull.data(), kFull.size(), MSG_NOSIGNAL);
 }
 
@@ -190,7 +190,7 @@ void Clients::on_ready(const Ready& ready, Instant now) {
     return;
   }
   if (!ready.readable || client.leaving || client.input_ended) return;
-  if (is_overfull()) return;  // This turn makes room, and the next one reads.
+  if (is_overfull()) return;  // Free memory in this iteration, and read in the next.
   if (!client.stream.is_shaking_hands()) return receive(client, now);
   client.awaits_handshake = true;
   handshakes_.insert(client.session.id);
@@ -207,7 +207,8 @@ void Clients::receive(Client& client, Instant now) {
   count(client);
 }
 
-/// Whether all that `client` has sent so far is the beginning of a request that it may make.
+/// Whether `client` may buffer up to query_buffer_max: it is authenticated and not blocked, so its
+/// input is one incomplete request.
 bool Clients::takes_long_input(const Client& client) const {
   return !client.held && !client.starved && has_room(client) && !client.is_stranger();
 }
@@ -243,7 +244,7 @@ void Clients::reply(const node::Reply& reply) {
   touch(client);
 }
 
-/// Counts the reply in resp_.
+/// Updates the statistics for the reply in resp_.
 void Clients::measure_reply(const Client& client, node::RequestId request) {
   const bool reads = client.waiting_kind == RequestKind::read;
   const char first = resp_.empty() ? '-' : static_cast<char>(resp_[0]);
@@ -275,14 +276,14 @@ void Clients::send(Client& client, Instant now) {
   }
 }
 
-/// A client that waits for its turn may seem slow only because the server is late.
+/// Flushes before a slow-client check, so that a client is not blamed for the server's own delay.
 void Clients::send_before_judging(Client& client, Instant now) {
   if (!client.touched) return;
   send(client, now);
   count(client);
 }
 
-/// Reads from `client` only while there is room for more requests.
+/// Polls `client` for input only while it has capacity for more requests.
 void Clients::watch(Client& client) {
   const bool full = client.stream.input.size() >= kReadAheadBytes;
   const bool stuck = full && !takes_long_input(client);
@@ -323,7 +324,8 @@ bool Clients::settle(node::Now now) {
       continue;
     }
     watch(client);
-    if (client.starved && has_room(client)) touch(client);  // It has room again, or lacked time.
+    // It was blocked or preempted, but can now continue.
+    if (client.starved && has_room(client)) touch(client);
   }
   measure_rate(now.monotonic);
   make_room(now.monotonic);
@@ -364,7 +366,7 @@ void Clients::on_time(Instant now) {
     send_before_judging(client, now);
     if (client.stalled != kNever) {
       look_at_ = now + kLookInterval;
-      // A client that reads may be far behind for a moment. Only one that has stopped is cut off.
+      // A large backlog alone is fine. Disconnect only clients that have stopped reading.
       if (client.unsent() > config_.limits.backlog_bytes_max &&
           now - client.moved >= kBacklogPatience) {
         client.end("too many of its replies wait to be read (reply_backlog_max)");

@@ -1,9 +1,9 @@
-// All clients: accepts them, passes their requests to the core, and cuts off those that misbehave.
+// The Redis front end: accepts clients, passes their requests to the core and sends the replies.
 //
-// There are bounds for the connections, the bytes that are received and not yet parsed, the
-// requests that wait for the core, and the replies; some for each client and some for all together.
-// While a client is at a bound, the server reads nothing from it. A client that does not read its
-// replies is cut off, and sooner if memory is short, so that it does not slow down the others.
+// No client may harm the node or other clients. Connections, unparsed input, requests in flight and
+// buffered replies are all bounded, some per client and some globally. The server stops reading
+// from a client that is at a limit. A client that does not read its replies is disconnected, sooner
+// under memory pressure. Runs only on the event loop thread.
 #pragma once
 
 #include <map>
@@ -26,7 +26,7 @@ namespace snowflk::real {
 
 class Clients {
  public:
-  /// Starts to listen. All arguments outlive the value.
+  /// Starts listening. All arguments must outlive the result.
   static Result<std::unique_ptr<Clients>> start(const Config& config, const Secrets& secrets,
                                                 Poller& poller, StepTarget& target,
                                                 StatusSource& status);
@@ -34,16 +34,16 @@ class Clients {
   // ---- Events of the poller -----------------------------------------------------------------
   void on_listener(Instant now);
   void on_ready(const Ready& ready, Instant now);
-  /// Goes on with handshakes and logins, and cuts off slow and idle clients.
+  /// Advances handshakes and logins, and disconnects slow and idle clients.
   void on_time(Instant now);
   [[nodiscard]] Instant deadline() const;
 
   // ---- Effects of the core -------------------------------------------------------------------
   void reply(const node::Reply& reply);
 
-  // ---- The end of a turn --------------------------------------------------------------------
-  /// For each client with work to do: parses requests, steps the core, sends replies. True if there
-  /// is work for another call. A call ends after a few milliseconds, and the clients take turns.
+  // ---- End of an event loop iteration -------------------------------------------------------
+  /// Serves the ready clients round-robin for a few milliseconds: parses requests, steps the core
+  /// and sends replies. Returns true if work remains.
   bool settle(node::Now now);
 
   [[nodiscard]] std::string listening_at() const { return port_.text(); }
@@ -51,15 +51,16 @@ class Clients {
   [[nodiscard]] u64 connected() const { return clients_.size(); }
   [[nodiscard]] const Counters& counters() const { return counters_; }
   void note_turn(Duration took) { counters_.longest_turn = std::max(counters_.longest_turn, took); }
-  /// The secrets were read again. Connections get their new rights. One whose user, password or
-  /// authority is gone closes once its requests are answered.
+  /// Call after reloading users and certificates, to update each connection's rights. A connection
+  /// whose user, password or CA is gone closes once its requests are answered.
   void follow_secrets();
-  /// Tells the subscribers of a new leader. The arguments are those of Sentinel::follow().
+  /// Notifies subscribers of a leader change. The arguments are passed to `Sentinel`.
   void follow_leader(NodeId leader, std::span<const Member> members, Instant now);
-  /// Takes no more connections and requests. Each connection closes once its requests are answered.
+  /// Stops accepting connections and requests. Each connection closes once its requests are
+  /// answered.
   void leave();
-  /// Other members are on other machines. If clients use the same name for this node as its peers,
-  /// and it leads only to this machine, the port is opened at all addresses.
+  /// Call when the peer port was rebound to the wildcard address. Rebinds the client port too if it
+  /// uses the same loopback-only host name.
   void widen();
   /// New clients wait until `end`.
   void hold_until(Instant end) { port_.rest_until(end); }
@@ -81,7 +82,7 @@ class Clients {
   bool deny(Client& client, const kv::CommandSpec* spec, std::span<const Bytes> args);
 
   // ---- Requests (clients_requests.cpp) ------------------------------------------------------
-  /// Parses and carries out the requests of `client`, as far as its bounds allow.
+  /// Parses and executes the requests of `client` until it reaches a limit.
   void go_on(Client& client, node::Now now);
   bool next_request(Client& client);
   void take_request(Client& client, std::span<const Bytes> args, node::Now now);
@@ -99,10 +100,10 @@ class Clients {
                                std::span<const Bytes> args);
   [[nodiscard]] static bool is_through(const Client& client);
 
-  // ---- The memory of all clients (clients_room.cpp) ----------------------------------------
+  // ---- Global client memory limit -----------------------------------------------------------
   struct Prediction {
     u64 reply_bytes = 0;
-    u64* last_reply = nullptr;  // in last_replies_, if the prediction comes from there
+    u64* last_reply = nullptr;  // points into last_replies_ if the prediction came from there
   };
   Prediction predict(std::string_view name, Bytes command);
   Prediction predict_if_due(std::string_view name, Bytes command);
@@ -140,27 +141,27 @@ class Clients {
   Sessions sessions_;
   std::map<u64, Client> clients_;
   Sentinel sentinel_{config_};
-  Instant sent_away_{0};  // when it last looked for clients that follow the leader
+  Instant sent_away_{0};  // when clients were last disconnected for lack of a leader
   Logins logins_{secrets_.users};
-  std::set<std::pair<Instant, u64>> strangers_;  // since when, and the id
-  std::set<u64> handshakes_;                     // the clients that await one
+  std::set<std::pair<Instant, u64>> strangers_;  // unauthenticated clients: (since, id)
+  std::set<u64> handshakes_;                     // clients with TLS handshake input to process
   RepeatedLines refusals_;
   Counters counters_;
   Instant measured_at_{0};
   u64 measured_commands_ = 0;
-  MemoryUse memory_;  // of all clients
+  MemoryUse memory_;  // total over all clients
   std::vector<u64> crowded_out_;
-  u64 rank_base_ = 0;       // grows, so that a large request is not overtaken forever
+  u64 rank_base_ = 0;       // grows over time, so that large requests do not starve
   u64 submitted_ = 0;       // requests that have gone to the core
   u64 predicts_until_ = 0;  // Every reply is predicted until submitted_ reaches this.
-  std::map<std::string_view, u64> last_replies_;  // their sizes, by command name
+  std::map<std::string_view, u64> last_replies_;  // last reply size, by command name
   std::set<u64> polling_;  // the clients whose WAIT is tried again at poll_at_
   Instant poll_at_ = kNever;
   Instant make_room_at_{0};
   Instant look_at_ = kNever;
   Instant turn_ends_{0};
   std::vector<u64> touched_;
-  std::vector<u64> turn_;           // scratch of settle()
+  std::vector<u64> turn_;           // the clients being served in this iteration
   std::vector<std::byte> command_;  // scratch: borrowed by the core for one step
   std::vector<std::byte> resp_;     // scratch
 };

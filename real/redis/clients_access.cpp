@@ -1,7 +1,7 @@
-// How a connection is admitted: its TLS handshake and its login.
+// Client authentication: the TLS handshake and the login.
 //
-// Until both are done it is a stranger. A stranger has login_timeout and small buffers, and is the
-// first to go when connections or memory are short.
+// Until both are done, a connection is subject to login_timeout, has small buffers, and is evicted
+// first when connections or memory run short.
 #include "real/os/clock.hpp"
 #include "real/os/log.hpp"
 #include "real/redis/clients.hpp"
@@ -10,12 +10,13 @@
 namespace snowflk::real {
 namespace {
 
-/// A handshake takes about a millisecond of the loop. So thousands at once take turns with peers.
+/// Handshake budget per loop iteration. Each takes about 1 ms, so a burst could otherwise starve
+/// Raft.
 constexpr Duration kHandshakesPerTurn = milliseconds(1);
 
 }  // namespace
 
-/// Notes whether `client` is a stranger now.
+/// Updates whether `client` is tracked as unauthenticated.
 void Clients::review(Client& client, Instant now) {
   const bool lacks_tls = requires_tls(config_.tls_clients) && !client.session.has_tls;
   const bool is_stranger = !client.session.user || lacks_tls ||
@@ -30,7 +31,7 @@ void Clients::drop_oldest_stranger(std::string_view why, Instant now) {
   const u64 id = strangers_.begin()->second;
   Client& client = clients_.at(id);
   if (client.awaits_verdict) {
-    // Only after this code does redis-py ask the next Sentinel.
+    // LOADING is the only error after which redis-py tries the next Sentinel.
     fail(client, "LOADING too many logins wait for their check");
     send(client, now);
     client.end("its login has waited too long behind others");
@@ -84,7 +85,8 @@ void Clients::log_refusal(const Client& client, std::string_view why, Instant no
   refusals_.log(LogLevel::warn, now, why, what);
 }
 
-/// Answers a call that the client may not make. `spec`: null if the call is of no known command.
+/// If the client may not run this command, replies with an error and returns true. `spec` is null
+/// for an unknown command.
 bool Clients::deny(Client& client, const kv::CommandSpec* spec, std::span<const Bytes> args) {
   const User* const user = client.session.user.get();
   const auto error = spec != nullptr ? why_denied(user, *spec, args) : std::nullopt;

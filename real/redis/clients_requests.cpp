@@ -13,14 +13,17 @@
 namespace snowflk::real {
 namespace {
 
+constexpr u32 kRequestsPerClockCheck = 16;
+constexpr std::size_t kSmallRequestBytes = 1024;
 constexpr Duration kPollInterval = milliseconds(5);
-constexpr std::size_t kKeptWords = 1024;  // A parser keeps memory for so many.
+constexpr std::size_t kKeptWords = 1024;  // A parser's memory is freed after more arguments.
 
-/// Whether this is a line of HTTP. A web page can make a browser send one here, and the page
-/// chooses the lines that follow: they must not be executed.
+/// Detects HTTP, to block cross-protocol scripting: a web page can make a browser send a request
+/// here, whose body would otherwise be executed as commands.
 bool is_of_http(Bytes word) { return kv::is_word(word, "post") || kv::is_word(word, "host:"); }
 
-/// A read in a session is still a read: the core does not order it with writes.
+/// Looks up the command. A read wrapped in a session call counts as a read, because the core does
+/// not order it with writes.
 auto spec_of(const kv::CommandTable& commands, std::span<const Bytes> args) {
   auto spec = commands.check(args);
   if (!spec || ((*spec)->flags & kv::kOfNode) == 0) return spec;
@@ -63,8 +66,9 @@ void Clients::go_on(Client& client, node::Now now) {
     client.demand = 0;
     client.moved = now.monotonic;
     counters_.commands += 1;
-    // A short request for the core costs little more than a look at the clock.
-    const bool is_quick = client.waiting % 16 != 0 && client.parser.consumed() < 1024;
+    // Small requests cost little more than reading the clock, so check the time only occasionally.
+    const bool is_quick = client.waiting % kRequestsPerClockCheck != 0 &&
+                          client.parser.consumed() < kSmallRequestBytes;
     if (!client.leaving) client.stream.input.consume(client.parser.consumed());
     if (args.size() > kKeptWords) client.parser = wire::RequestParser{};
     client.starved = !is_quick && !client.stream.input.empty() && monotonic_now() >= turn_ends_;
@@ -72,7 +76,7 @@ void Clients::go_on(Client& client, node::Now now) {
   }
 }
 
-/// Answers or begins the request, or sets `client.held`.
+/// Answers or submits the request, or sets `client.held` if it must wait.
 void Clients::take_request(Client& client, std::span<const Bytes> args, node::Now now) {
   client.held = false;
   const auto spec = spec_of(config_.service().commands(), args);
@@ -87,7 +91,7 @@ void Clients::take_request(Client& client, std::span<const Bytes> args, node::No
   if (!client.held) carry_out_next(client, **spec, args, now);
 }
 
-/// Parses a request. False: it is not complete, or it is malformed.
+/// Parses the next request. Returns false if it is incomplete or malformed.
 bool Clients::next_request(Client& client) {
   using Status = wire::RequestParser::Status;
   auto& input = client.stream.input;
@@ -137,7 +141,7 @@ void Clients::carry_out_here(Client& client, const kv::CommandSpec& spec,
             .out = resp_,
             .ended = {},
             .verdict = std::exchange(client.verdict, {})};
-  // Redis refuses some commands while it loads. Scripts wait for the PONG of a node that is ready.
+  // Like Redis, reject most commands while loading. Scripts use PING to wait for readiness.
   if (status.loading && (spec.flags & kv::kLoading) == 0) {
     answer_error(call, machine::kLoadingText);
   } else {

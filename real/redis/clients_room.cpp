@@ -1,11 +1,13 @@
-// Bounds the memory of all clients together (client_memory_max).
+// Enforces client_memory_max, the limit on the memory of all clients together, in three stages.
 //
-// While replies, present or expected, and requests in the core fill half of it, a request goes to
-// the core only if its client stays within an equal share of another quarter. The others wait, the
-// smallest first, and clients that have read nothing for a second are cut off. That is enough,
-// unless input fills the memory or many replies are much longer than predicted. So when all
-// of it is full, clients without progress for 100 ms are cut off; at twice the bound, all may be.
-// Those that have not logged in go first, and then the largest.
+// - When requests in flight and their replies (buffered or expected) fill half the limit, a request
+//   is admitted only if its client stays within a fair share of another quarter. The others wait,
+//   smallest first. Clients that have read nothing for a second are disconnected.
+// - Input, or replies much longer than predicted, can still fill the whole limit. Then clients
+//   without progress for 100 ms are disconnected.
+// - At twice the limit, active clients may be disconnected too.
+//
+// Unauthenticated clients are evicted first, and then the largest.
 #include <algorithm>
 
 #include "core/base/assert.hpp"
@@ -19,13 +21,13 @@ namespace {
 constexpr Duration kCrowdedPatience = seconds(1);
 constexpr Duration kFullPatience = milliseconds(100);
 constexpr Duration kMakeRoomInterval = milliseconds(100);
-constexpr u64 kHandshakeBytes = 64 << 10;  // about what OpenSSL holds meanwhile
+constexpr u64 kHandshakeBytes = 64 << 10;  // OpenSSL's approximate memory use in a handshake
 constexpr u64 kShareBytesMin = 2 * Client::kExpectedBytesMin;
 constexpr u64 kShareBytesMax = 256 << 10;
 constexpr u64 kPredictedBytesMax = 24 << 20;
 constexpr u64 kRankStep = 64 << 10;
 constexpr u64 kLongReplyBytes = 4 * Client::kExpectedBytesMin;
-constexpr u64 kPredictionInterval = 31;  // a prime, to avoid the period of a pipeline
+constexpr u64 kPredictionInterval = 31;  // prime, to avoid aliasing with pipeline patterns
 constexpr u64 kPredictionsAfterLongReply = 1 << 16;
 
 u64 answers_of(const Client& client) { return client.counted.unsent; }
@@ -33,8 +35,7 @@ u64 all_of(const Client& client) { return client.counted.input + client.counted.
 
 }  // namespace
 
-/// If the stored values do not determine a reply, it is taken to be as long as the last one to the
-/// same command.
+/// Predicts the reply size from the stored values, or else from the last reply to the same command.
 Clients::Prediction Clients::predict(std::string_view name, Bytes command) {
   if (config_.service().type() == nullptr) {
     if (const auto bytes = estimate_reply(command, target_)) return {.reply_bytes = *bytes};
@@ -43,15 +44,15 @@ Clients::Prediction Clients::predict(std::string_view name, Bytes command) {
   return {.reply_bytes = last, .last_reply = &last};
 }
 
-/// A prediction looks up each key. While all replies are short, only a sample pays for that.
+/// Predicting looks up every key, so it is only sampled while all replies are short.
 Clients::Prediction Clients::predict_if_due(std::string_view name, Bytes command) {
   const bool is_sample = submitted_++ % kPredictionInterval == 0;
   if (!is_sample && submitted_ >= predicts_until_ && !is_crowded()) return {};
   const Prediction predicted = predict(name, command);
   note_reply_size(predicted.reply_bytes);
   if (predicted.last_reply != nullptr && predicted.reply_bytes == 0 && is_crowded()) {
-    *predicted.last_reply =
-        Client::kFirstReadBytes;  // Only one call passes before the first reply.
+    // Assume a large reply, so that only one such call is admitted until its size is known.
+    *predicted.last_reply = Client::kFirstReadBytes;
   }
   return predicted;
 }
@@ -76,7 +77,7 @@ u64 Clients::demand_of(const Client& client, const kv::CommandSpec& spec,
     return Client::kExpectedBytesMin;
   }
   auto [reply_bytes, last_reply] = predict(spec.name, command_);
-  if (last_reply != nullptr) {  // That reply may have been for another client.
+  if (last_reply != nullptr) {  // The last reply may have been for another client.
     const auto kind = (spec.flags & kv::kReadOnly) != 0 ? RequestKind::read : RequestKind::write;
     reply_bytes = std::min(reply_bytes, client.expected_reply_bytes(kind));
   }
@@ -84,7 +85,8 @@ u64 Clients::demand_of(const Client& client, const kv::CommandSpec& spec,
   return request_bytes(command_, longest_value) + std::max(reply_bytes, Client::kExpectedBytesMin);
 }
 
-/// Queues `client`, unless the request keeps it within its share. REQUIRES: is_crowded().
+/// Blocks `client` and returns true if the request would exceed its fair share. REQUIRES:
+/// `is_crowded`.
 bool Clients::waits_for_memory(Client& client, const kv::CommandSpec& spec,
                                std::span<const Bytes> args) {
   const u64 held = client.unsent() + client.counted.promised;
@@ -100,7 +102,7 @@ bool Clients::waits_for_memory(Client& client, const kv::CommandSpec& spec,
   return true;
 }
 
-/// Updates the sums with what `client` uses now.
+/// Updates the memory totals with the current usage of `client`.
 void Clients::count(Client& client) {
   const kv::Multi& queued = client.session.transaction;
   const bool shakes_hands = client.stream.tls() != nullptr && !client.session.has_tls;
@@ -127,7 +129,8 @@ bool Clients::is_half_full() const {
   return memory_.unsent + memory_.promised >= config_.limits.client_bytes_max / 2;
 }
 
-/// The core answers reads in order, so a small one must not find many long replies ahead of it.
+/// Also limits predicted reply bytes: the core serves reads in order, and small reads must not
+/// queue behind many large ones.
 bool Clients::is_crowded() const {
   return is_half_full() || memory_.predicted >= kPredictedBytesMax;
 }
@@ -136,8 +139,8 @@ bool Clients::is_overfull() const {
   return memory_.input + memory_.unsent >= 2 * config_.limits.client_bytes_max;
 }
 
-/// Many replies may come between two calls of make_room(). At twice the bound, a long one
-/// ends its connection.
+/// Many replies can arrive between two eviction passes. At twice the memory limit, a long reply is
+/// dropped and its client is disconnected.
 bool Clients::may_keep_reply(Client& client, u64 bytes) {
   if (is_overfull() && bytes > Client::kExpectedBytesMin) {
     client.end("all clients together use too much memory for its reply (client_memory_max)");
@@ -148,7 +151,7 @@ bool Clients::may_keep_reply(Client& client, u64 bytes) {
 
 void Clients::let_in_crowded_out() {
   if (crowded_out_.empty() || is_crowded()) return;
-  // They go before the clients whose replies have just made the room.
+  // Serve the blocked clients before those whose replies have just freed the memory.
   std::erase_if(touched_,
                 [&](u64 id) { return !clients_.contains(id) || clients_.at(id).crowded_out; });
   std::vector<std::pair<u64, u64>> ranked;
@@ -180,8 +183,8 @@ void Clients::make_room(Instant now) {
   look_at_ = std::min(look_at_, make_room_at_);
 }
 
-/// Cuts off clients that have been inactive for `timeout`, the largest first, until all together
-/// use no more than `goal`. A client that uses no more than its share of that stays.
+/// Disconnects clients that have been inactive for `timeout`, largest first, until the total is at
+/// most `goal`. Authenticated clients within their fair share of `goal` are kept.
 void Clients::end_largest(Instant now, Duration timeout, u64 (*bytes_of)(const Client&), u64 goal) {
   std::vector<Client*> candidates;
   u64 sum = 0;

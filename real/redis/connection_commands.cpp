@@ -27,7 +27,7 @@ constexpr std::string_view kHelloNeedsAuth =
     "<user> <pass> option can be used to authenticate the client and select the RESP protocol "
     "version at the same time";
 
-/// `words`: a password, behind a name or alone. False: the call is answered, or must be repeated.
+/// `words` is "[user] password". Returns false if the login failed or its check is still pending.
 bool log_in(Call& call, std::span<const Bytes> words) {
   SharedUser user = user_named_in(words) == kDefaultUser ? call.server.users.anonymous() : nullptr;
   if (!user && !call.server.config.users_file.empty()) {
@@ -45,7 +45,7 @@ bool log_in(Call& call, std::span<const Bytes> words) {
   return true;
 }
 
-/// Proxies use it as a health check, so a node that refuses all commands refuses this one too.
+/// Proxies use PING as a health check, so it fails on a node that rejects all commands.
 void ping(Call& call) {
   if (call.args.size() > 2) return answer_error(call, kv::wrong_arity("ping").text);
   const NodeStatus& node = call.server.node;
@@ -152,7 +152,7 @@ void tell_time(Call& call) {
   answer_strings(call, {std::to_string(ms / 1000), std::to_string(ms % 1000 * 1000)});
 }
 
-/// The reply has the form of Redis' own.
+/// ROLE, in Redis's reply format.
 void role(Call& call) {
   const NodeStatus& node = call.server.node;
   const auto is_other = [&](const Member& it) { return it.id != call.server.config.options.self; };
@@ -197,8 +197,8 @@ void flush_functions(Call& call) {
   answer_error(call, kv::unknown_command(call.args).text);
 }
 
-/// An acknowledged write is on a majority. Only the leader learns of more, so only it waits. The
-/// call is repeated until it has a reply.
+/// WAIT. An acknowledged write is already on a majority. Only the leader tracks further replicas,
+/// so only the leader blocks. This handler is polled until it replies.
 void wait_for_replicas(Call& call) {
   const auto wanted = integer_of(call.args[1]);
   const auto timeout_ms = integer_of(call.args[2]);
@@ -232,7 +232,7 @@ void merge(Call& call) {
   wire::append_simple(call.out, "Background append only file rewriting started");
 }
 
-/// RAFT.STATUS [NEWCOMER]: what the node replicates, and then the reports of survey().
+/// RAFT.STATUS [NEWCOMER]: the replicated type, followed by the reports from `survey`.
 void tell_status(Call& call) {
   const bool offers = call.args.size() == 2 && is_word(call.args[1], "newcomer");
   if (call.args.size() > 1 && !offers) return answer_error(call, kv::syntax_error().text);
@@ -248,7 +248,8 @@ void tell_status(Call& call) {
 constexpr std::size_t kOwnWordsMax = 1024;
 constexpr std::size_t kOwnBytesMax = 64 << 10;
 
-/// Each word of these commands may cost a search or a long answer, or the connection keeps it.
+/// Limits the size of commands where each argument can cost a search, a long reply or retained
+/// memory.
 bool is_too_long(const kv::CommandSpec& spec, std::span<const Bytes> args) {
   constexpr auto kBounded =
       std::to_array<std::string_view>({"client", "command", "config", "hello", "info"});
@@ -301,7 +302,7 @@ constexpr std::array kHandlers{
 
 void carry_out(const kv::CommandSpec& spec, Call& call) {
   const auto handler = std::ranges::find(kHandlers, spec.name, &Handler::name);
-  // Every connection command of the table is here: a test goes through it.
+  // A test checks that every connection command in the command table has a handler.
   SNOWFLK_ASSERT(handler != kHandlers.end());
   if (is_too_long(spec, call.args)) {
     return answer_error(call, "ERR this command has at most " + std::to_string(kOwnWordsMax) +

@@ -1,5 +1,5 @@
-// The commands about the connection or the server, not about data. They are carried out here at
-// once, without the core.
+// Commands about the connection or the server rather than the data. They execute locally, without
+// the core.
 //
 // There is a file for each family: connection_commands.cpp, client_command.cpp, config_command.cpp,
 // info.cpp, sentinel_command.cpp, subscriptions.cpp, transactions.cpp. Their names and arities are
@@ -33,32 +33,34 @@ struct Call {
   bool closes = false;          // close the connection after the reply
   bool merges = false;          // tell the node to merge its files
   std::vector<u64> ended;       // other sessions to close (CLIENT KILL)
-  /// A password to check, behind a name or alone. There is no reply yet: the call is repeated with
-  /// the verdict.
+  /// Set to "[user] password" to request an asynchronous password check. The command is then run
+  /// again with the result.
   std::span<const Bytes> login{};
-  std::optional<SharedUser> verdict{};  // null: the password is wrong
-  std::vector<std::byte> for_core{};    // There is no reply yet: the core answers this command.
-  bool only_reads = false;              // That command changes nothing.
+  std::optional<SharedUser> verdict{};  // result of the password check; null if it failed
+  // if set, a command for the core, which will produce the reply
+  std::vector<std::byte> for_core{};
+  bool only_reads = false;  // `for_core` is read-only
 };
 
-/// `login`: as Call has it.
+/// Returns the user name in "[user] password".
 inline std::string_view user_named_in(std::span<const Bytes> login) {
   return login.size() == 2 ? as_text(login[0]) : kDefaultUser;
 }
 
-/// Carries out `call` of a command with the flag kConnection.
+/// Executes a command that has the kConnection flag.
 void carry_out(const kv::CommandSpec& spec, Call& call);
 
-// One for each family. REQUIRES: the command's arity was checked.
+// One handler per command family. REQUIRES: the command's arity was checked.
 void carry_out_client(Call& call);
 void carry_out_config(Call& call);
 void carry_out_info(Call& call);
 void carry_out_sentinel(Call& call);
 
-/// The address of member `id` for clients. If only that for peers is known: its host, and port 0.
+/// The client address of member `id`. If only its peer address is known, returns that host with
+/// port 0.
 Address clients_reach(const ServerView& server, NodeId id);
 
-// Replies that all families use.
+// Shared reply helpers.
 void answer_ok(Call& call);
 void answer_error(Call& call, std::string_view text);
 /// "ERR wrong number of arguments for 'client|id' command".
@@ -68,7 +70,7 @@ void answer_lines(Call& call, std::span<const std::string_view> lines);
 void answer_strings(Call& call, std::initializer_list<std::string_view> strings);
 using ReplyFields = std::vector<std::pair<std::string, std::string>>;
 void answer_fields(Call& call, const ReplyFields& fields);
-/// The whole number that `bytes` spell, if they do.
+/// Parses a decimal integer.
 std::optional<i64> integer_of(Bytes bytes);
 std::string lower_case(Bytes bytes);
 

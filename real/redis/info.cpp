@@ -47,8 +47,8 @@ std::string in_mebibytes(u64 bytes) {
   return std::to_string(tenths / 10) + "." + std::to_string(tenths % 10) + "M";
 }
 
-/// What the program replicates, for its C++ clients: a line each for the type and its commands.
-/// Clients that know no versions read only the oldest.
+/// Describes the user-defined type for C++ clients: one line for the type and one per command, for
+/// each version. Clients that predate versioning read only the oldest.
 void add_type(const ServerView& server, std::string& text) {
   const AnyType* const type = server.config.service().type();
   if (type == nullptr) return;
@@ -82,7 +82,7 @@ void server_section(const ServerView& server, std::string& text) {
   add(text, "hz", u64{10});  // how often the server looks for slow clients
   add(text, "executable", executable());
   add(text, "config_file", server.config.file);
-  add(text, "error_codes", "reserved");  // No error of a command begins like one of the node.
+  add(text, "error_codes", "reserved");  // User commands never use the node's error prefixes.
   add_type(server, text);
 }
 

@@ -14,7 +14,7 @@ constexpr Duration kHashLookInterval = milliseconds(5);
 
 void Logins::ask(u64 client, std::string_view host, std::string_view name,
                  std::string_view password) {
-  // One byte more than the limit is enough to be wrong.
+  // Truncate to one byte over the limit: this bounds memory, and overlong input still fails.
   const auto [queue, is_new] =
       queues_.try_emplace({std::string{host}, std::string{name.substr(0, kUserNameBytesMax + 1)}});
   queue->second.waiting.push_back({client, std::string{password.substr(0, kPasswordBytesMax + 1)}});
@@ -58,7 +58,7 @@ Instant Logins::deadline() const {
                   paused_.empty() ? kNever : paused_.begin()->first);
 }
 
-/// Decides attempts until one must wait.
+/// Processes the queue until an attempt needs a slow hash or a pause.
 void Logins::advance(Queues::iterator queue, Instant now) {
   const SharedUser user = users_.find(queue->first.second);
   const auto hash = user ? user->password : std::nullopt;
@@ -98,7 +98,7 @@ void Logins::begin_hash(Queues::iterator queue, const PasswordHash& hash, Instan
 void Logins::end_hash(Hashing hashing, Instant now) {
   const SharedUser user = users_.find(hashing.queue->first.second);
   if (!hashing.accepted.get() || !user || user->password != hashing.hash) {
-    // The pause includes the hash, so that an unknown name takes as long as a known one.
+    // Count the pause from the start of hashing, so that timing does not reveal which users exist.
     paused_.emplace(hashing.begun + kPause, hashing.queue);
     return;
   }
@@ -107,7 +107,8 @@ void Logins::end_hash(Hashing hashing, Instant now) {
   advance(hashing.queue, now);
 }
 
-/// A pool of connections with an old password makes only one guess.
+/// Also rejects queued attempts with the same password, so that a connection pool with a stale
+/// password counts as one guess.
 void Logins::refuse(Queue& queue) {
   answer(queue.current, nullptr);
   std::erase_if(queue.waiting, [&](const Attempt& attempt) {

@@ -1,11 +1,11 @@
-// Checks passwords without stalling the loop, and slows guessing down.
+// Verifies passwords without blocking the event loop, and rate-limits guessing.
 //
-// The attempts of one address at one name form a queue. After a wrong password the queue pauses,
-// also if that client has gone. So more connections give no more guesses, and other queues do not
-// pause. Waiting attempts with the same wrong password share one pause.
+// Attempts are queued per (remote host, user name). After a wrong password the queue pauses, even
+// if that client disconnects. Extra connections therefore give no extra guesses, and other queues
+// are unaffected. Queued attempts with the same wrong password share one pause.
 //
-// A thread computes the slow hash, one at a time, and the names take turns. Once a user has logged
-// in, a quick digest decides.
+// scrypt runs on a background thread, one hash at a time, round-robin by user name. After a user's
+// first successful login, a cached HMAC is compared instead.
 #pragma once
 
 #include <deque>
@@ -24,19 +24,19 @@ class Logins {
 
   struct Verdict {
     u64 client = 0;
-    SharedUser user;  // null: refused
+    SharedUser user;  // null if the login failed
   };
 
-  /// `users` outlives the value, and may change.
+  /// `users` must outlive this object, and may be reloaded.
   explicit Logins(const Users& users) : users_(users) {}
 
-  /// REQUIRES: `client` is not 0, and has no other attempt under way.
+  /// Queues a login attempt. REQUIRES: `client` is not 0 and has no other attempt pending.
   void ask(u64 client, std::string_view host, std::string_view name, std::string_view password);
-  /// The client has gone.
+  /// Cancels the queued attempt of a client that has disconnected.
   void forget(u64 client);
-  /// The attempts that have ended since the last call. A client may have gone meanwhile.
+  /// Returns the attempts completed since the last call. Their clients may have disconnected.
   std::vector<Verdict> settle(Instant now);
-  /// When to call settle() at the latest.
+  /// When `settle` must next be called.
   [[nodiscard]] Instant deadline() const;
 
  private:
@@ -47,7 +47,7 @@ class Logins {
   struct Queue {
     std::deque<Attempt> waiting;
     u64 current = 0;       // the client whose password is being hashed, or was wrong
-    std::string password;  // that password
+    std::string password;  // the password sent by `current`
   };
   using Queues = std::map<std::pair<std::string, std::string>, Queue>;  // by host and name
   struct Hashing {
@@ -67,14 +67,14 @@ class Logins {
   const Users& users_;
   Queues queues_;
   std::map<u64, Queues::iterator> queue_of_;  // by client
-  // Each queue is in one of these four.
+  // Every queue is in exactly one of the next four members.
   std::vector<Queues::iterator> new_;
   std::multimap<std::string, Queues::iterator> to_hash_;  // by name
   std::optional<Hashing> hashing_;
   std::multimap<Instant, Queues::iterator> paused_;
 
   std::map<PasswordHash, PasswordDigest> proven_;
-  std::string hashed_name_;  // the last one
+  std::string hashed_name_;  // the user last hashed, for round-robin order
   std::vector<Verdict> verdicts_;
   Instant looked_{0};
 };

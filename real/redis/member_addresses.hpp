@@ -1,4 +1,4 @@
-// Checks the addresses in RAFT.CHANGE. To the core they are only words.
+// Validates the addresses in RAFT.CHANGE, which the core treats as opaque strings.
 #pragma once
 
 #include <optional>

@@ -7,7 +7,7 @@ namespace snowflk::real {
 namespace {
 
 Rights rights_for(const kv::CommandSpec& spec, std::span<const Bytes> args) {
-  // These two only show what INFO shows, and clients find the leader by them.
+  // ROLE and RAFT.STATUS reveal no more than INFO, and clients need them to find the leader.
   if (spec.name == "role" || (spec.name == "raft.status" && args.size() == 1)) return Rights::read;
   const bool is_about_others =
       spec.name == "client" && (kv::is_word(args[1], "kill") || kv::is_word(args[1], "list"));

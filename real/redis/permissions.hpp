@@ -13,7 +13,7 @@ namespace snowflk::real {
 inline constexpr std::string_view kNoAuthText = "NOAUTH Authentication required.";
 inline constexpr std::string_view kOnlyTlsText = "DENIED this port takes only TLS connections";
 
-/// The error of Redis 7 if `user` may not make this call. `user`: null before the login.
+/// Returns Redis 7's error message if `user` may not run this command. `user` is null before login.
 std::optional<std::string> why_denied(const User* user, const kv::CommandSpec& spec,
                                       std::span<const Bytes> args);
 

@@ -9,7 +9,7 @@ namespace {
 
 constexpr std::size_t kExaminedBytesMax = 64 << 10;
 
-/// The most that `part` returns of each of its values.
+/// The maximum number of bytes that `part` returns per value.
 u64 returned_bytes_max(const kv::CommandView& part) {
   const kv::Op op = part.op();
   if (op == kv::Op::getrange && (part.operand(0) < 0) == (part.operand(1) < 0)) {

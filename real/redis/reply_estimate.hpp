@@ -7,8 +7,8 @@
 
 namespace snowflk::real {
 
-/// About how many bytes of values a command of the key-value store returns. Nothing if its keys do
-/// not determine that, as for SCAN, or if the command is too long to examine cheaply.
+/// Estimates the value bytes that a key-value command returns. Returns nullopt if its keys do not
+/// determine that (as for SCAN), or if the command is too long to examine cheaply.
 std::optional<u64> estimate_reply(Bytes command, const StepTarget& node);
 
 }  // namespace snowflk::real

@@ -9,7 +9,7 @@ namespace snowflk::real {
 std::vector<Notification> Sentinel::follow(NodeId leader, std::span<const Member> members,
                                            Instant now) {
   if (leader.nobody()) {
-    // An election takes about so long.
+    // Allow time for an election.
     gives_up_at_ = std::min(gives_up_at_, now + config_.options.election_timeout_max * 2);
     return {};
   }
@@ -27,7 +27,7 @@ std::vector<Notification> Sentinel::follow(NodeId leader, std::span<const Member
     news.push_back({"+switch-master",
                     fmt::format("{} {} {} {} {}", name, from.host, from.port, to.host, to.port)});
   }
-  // node-redis misses the first one. At this one it asks for the leader and the members again.
+  // node-redis misses +switch-master, but refreshes the leader and members on +slave.
   news.push_back({"+slave", fmt::format("slave {} {} {} @ {} {} {}", text_of(from), from.host,
                                         from.port, name, to.host, to.port)});
   return news;

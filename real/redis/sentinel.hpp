@@ -1,7 +1,7 @@
-// What a node knows as a Sentinel of Redis: who leads, and since when nobody does.
+// Redis Sentinel emulation: tracks the leader, and how long there has been none.
 //
-// Each node speaks for itself, without Raft. A stale answer is harmless, because any node takes any
-// command.
+// Each node answers from local state, without consensus. A stale answer is harmless, because any
+// node accepts any command.
 #pragma once
 
 #include <span>
@@ -19,25 +19,26 @@ struct Notification {
 
 class Sentinel {
  public:
-  /// `config` outlives the value.
+  /// `config` must outlive this object.
   explicit Sentinel(const Config& config) : config_(config) {}
 
-  /// Takes what the node knows now, and returns what to tell the subscribers. `leader`: nobody if
-  /// it knows none, or serves no commands.
+  /// Updates the leader and members, and returns the notifications for subscribers. `leader` is
+  /// unset if this node knows no leader or is not serving.
   std::vector<Notification> follow(NodeId leader, std::span<const Member> members, Instant now);
 
-  /// The last one that it has known.
+  /// The most recent known leader.
   [[nodiscard]] NodeId leader() const { return leader_; }
-  /// From then on the node sends its clients away; never while it has a leader.
+  /// When a leaderless node starts disconnecting clients so that they fail over. kNever while there
+  /// is a leader.
   [[nodiscard]] Instant gives_up_at() const { return gives_up_at_; }
-  /// Where clients reach a member; not given if that is unknown.
+  /// The client address of a member; unset if unknown.
   [[nodiscard]] Address address_of(NodeId id) const;
 
  private:
   const Config& config_;
   std::vector<Member> members_;
   NodeId leader_;
-  Address announced_;  // of the last leader
+  Address announced_;  // the leader address last announced
   Instant gives_up_at_ = kNever;
 };
 

@@ -46,7 +46,8 @@ void answer_sentinels(Call& call, const Address& /*leader*/) {
   }
 }
 
-/// A follower asks the leader before each read, so clients would gain nothing there.
+/// Lists no replicas: a follower contacts the leader for every read, so reading there gains
+/// nothing.
 void answer_replicas(Call& call, const Address& /*leader*/) { wire::append_array(call.out, 0); }
 
 struct SentinelQuestion {
@@ -87,7 +88,7 @@ void carry_out_sentinel(Call& call) {
   }
   call.session.follows_leader = true;
   const Sentinel& sentinel = call.server.sentinel;
-  // Only a closed connection makes all clients ask the next node.
+  // Closing the connection is the only way to make every client library try the next node.
   call.closes = sentinel.leader().nobody() || call.server.now.monotonic >= sentinel.gives_up_at();
   if (call.closes) return;
   const Address leader = sentinel.address_of(sentinel.leader());

@@ -19,45 +19,45 @@ namespace snowflk::real {
 /// A member to which the leader has a link.
 struct FollowerStatus {
   NodeId id;
-  LogIndex match;  // its log is known to equal the leader's up to here
+  LogIndex match;  // Raft's matchIndex
   Instant last_heard;
-  std::optional<WallTime> lacks_since{};  // the stamp of the first committed entry that it lacks
+  std::optional<WallTime> lacks_since{};  // timestamp of the first committed entry it lacks
 };
 
 /// What the node's directory holds.
 struct FilesStatus {
-  LogIndex snapshot;  // the last entry that it includes; 0: there is none
-  LogIndex first;     // of the log
+  LogIndex snapshot;  // last index in the snapshot, or 0 if there is none
+  LogIndex first;     // first index in the log
   u64 segments = 0;
   u64 merged = 0;
   u64 hints = 0;
-  u64 bytes = 0;            // of all files, listed or not
-  bool compacting = false;  // a snapshot or a merge is under way
+  u64 bytes = 0;            // size of all files, including those not in the manifest
+  bool compacting = false;  // a snapshot or a merge is in progress
 };
 
-/// What the node has done since the process started.
+/// Event counters since process start.
 struct Upkeep {
   u64 snapshots = 0;
   u64 merges = 0;
-  u64 merged_files = 0;  // that merges have emptied
+  u64 merged_files = 0;  // files emptied by merges
   u64 installs = 0;
   u64 repairs = 0;
-  u64 leaders = 0;  // of different terms, that it has known
+  u64 leaders = 0;  // terms in which this node saw a leader
 };
 
 /// The state of the node between two steps.
 struct NodeStatus {
-  std::string_view phase;  // booting, running, refusing, stopped
-  bool loading = false;    // it reads its directory
+  std::string_view phase;  // booting, waiting, running, refusing (corrupt data) or stopped
+  bool loading = false;    // recovery is in progress
   bool running = false;    // if not, most fields below have no meaning
-  bool admitted = true;    // if not, the cluster knows another directory of this node
-  bool removed = false;    // it has been a member, and knows that it is none any more
-  bool cut_off = false;    // from its peers, by SIGUSR1
+  bool admitted = true;    // false if the cluster expects a different data directory
+  bool removed = false;    // the node knows that it was removed from the cluster
+  bool cut_off = false;    // isolated from its peers by SIGUSR1
   std::string refusing_reason;
-  std::string membership_note;                  // who does not take part; empty: all do
-  std::string divergence_note;                  // whose state differs; empty: nobody's
-  LogIndex compared_index;                      // after which a majority last had this node's state
-  std::vector<std::pair<NodeId, u64>> refused;  // members with another directory, and its id
+  std::string membership_note;                  // warning about excluded members, or empty
+  std::string divergence_note;                  // warning about diverged state, or empty
+  LogIndex compared_index;                      // last index where a majority confirmed our state
+  std::vector<std::pair<NodeId, u64>> refused;  // (member, its unexpected directory id)
   std::span<const Member> members;              // borrowed; an address may be unknown
   LogIndex configuration_index;
   u64 voters = 0;
@@ -66,18 +66,18 @@ struct NodeStatus {
   raft::Role role = raft::Role::follower;
   Term term;
   NodeId voted_for;
-  NodeId leader;  // nobody: not known
+  NodeId leader;  // unset if unknown
   LogIndex last_index;
   LogIndex durable_index;
   LogIndex commit_index;
   LogIndex applied_index;
-  u16 version = 0;       // the version that the cluster uses
-  u32 type_version = 1;  // the same of a user's type, as far as this node has applied the log
-  bool needs_older_type = false;  // Its state or its log is of a version before its newest.
+  u16 version = 0;                // protocol version in use by the cluster
+  u32 type_version = 1;           // version of the user-defined type, as of the applied index
+  bool needs_older_type = false;  // the state or the log still needs an older type version
   u64 keys = 0;
-  u64 expiring_keys = 0;  // of them
-  u64 expired_keys = 0;   // that it has erased since its start
-  WallTime log_time;      // the stamp of the last entry applied
+  u64 expiring_keys = 0;  // keys with a TTL
+  u64 expired_keys = 0;   // keys removed by expiry since startup
+  WallTime log_time;      // timestamp of the last applied entry
   u64 digest = 0;
   FilesStatus files;
   Upkeep upkeep;
@@ -90,19 +90,20 @@ struct NodeStatus {
   u64 frames_passed_over = 0;             // frames of unknown kinds that were skipped
   std::vector<FollowerStatus> followers;  // only if this node leads
 
-  /// The phase, unless there is more to say of a node that runs.
+  /// The phase, or "removed" or "cut_off" if that applies to a running node.
   [[nodiscard]] std::string_view state() const {
     if (running && removed) return "removed";
     return running && cut_off ? "cut_off" : phase;
   }
 };
 
-/// Knows the status of the node, and of its cluster.
+/// Provides the status of the node and of its cluster.
 class StatusSource {
  public:
   [[nodiscard]] virtual NodeStatus status() const = 0;
-  /// A report of the cluster, and then one of each node, as it has last come. Asks for new ones.
-  /// `offers_number`: the first one names a number that is kept for a newcomer for a while.
+  /// Returns a cluster report followed by the latest report of each node, and requests fresh ones.
+  /// With `offers_number`, the cluster report includes a node id that is briefly reserved for a
+  /// joining node.
   virtual std::vector<Report> survey(bool offers_number) = 0;
 
  protected:
@@ -112,7 +113,7 @@ class StatusSource {
   ~StatusSource() = default;
 };
 
-/// Borrowed for one command.
+/// References to server state, valid for one command.
 struct ServerView {
   const Config& config;
   const Users& users;

@@ -17,12 +17,12 @@
 
 namespace snowflk::real {
 
-/// CLIENT REPLY.
+/// The mode set by CLIENT REPLY.
 enum class ReplyMode : u8 {
   on,
   off,
   skip_next,  // the next request gets no reply; then `on` again
-  skip_this,  // only while that request is carried out
+  skip_this,  // set while the skipped request executes
 };
 
 /// A WAIT that has no reply yet.
@@ -33,15 +33,15 @@ struct AwaitedReplicas {
 
 struct Session {
   u64 id = 0;
-  std::string address;        // of the client
-  std::string local_address;  // of the server's end
+  std::string address;  // remote address
+  std::string local_address;
   int fd = -1;
   Instant since;
-  Instant asked;                   // when it last sent something
+  Instant asked;                   // when the client last sent data
   std::string_view last = "NULL";  // its last command, from the command table
 
   SharedUser user;       // null: it has not logged in
-  bool has_tls = false;  // Its handshake has ended.
+  bool has_tls = false;  // the TLS handshake is complete
 
   wire::Protocol protocol = wire::Protocol::resp2;
   ReplyMode replies = ReplyMode::on;
@@ -50,12 +50,12 @@ struct Session {
   std::string library_version;
   kv::Multi transaction;
   std::optional<AwaitedReplicas> awaited_replicas;
-  bool follows_leader = false;  // A node without a leader closes the connection.
+  bool follows_leader = false;  // close this connection if the node stays without a leader
   std::set<std::string> channels;
   std::set<std::string> patterns;
 
   [[nodiscard]] std::size_t subscriptions() const { return channels.size() + patterns.size(); }
-  /// In RESP2, a subscriber could not tell a reply from a message.
+  /// Whether commands are restricted: a RESP2 subscriber cannot tell replies from pushed messages.
   [[nodiscard]] bool only_listens() const {
     return subscriptions() > 0 && protocol == wire::Protocol::resp2;
   }
@@ -64,25 +64,25 @@ struct Session {
 /// All sessions by id. A session does not move while its connection lasts.
 using Sessions = std::map<u64, Session>;
 
-/// They count from the start, or from the last CONFIG RESETSTAT.
+/// Statistics since startup or the last CONFIG RESETSTAT.
 struct Counters {
   u64 connections = 0;
   u64 connections_rejected = 0;
-  u64 connections_cut = 0;  // closed by the server: slow, idle, or of unknown outcome
+  u64 connections_cut = 0;  // closed by the server, e.g. for being slow or idle
   u64 handshakes_refused = 0;
   u64 logins_refused = 0;
-  u64 commands_denied = 0;  // for the lack of a right
+  u64 commands_denied = 0;  // for insufficient rights
   u64 commands = 0;
   u64 errors = 0;
-  u64 writes = 0;          // that went to the core
-  u64 writes_failed = 0;   // of those: refused by a node, or of unknown outcome
+  u64 writes = 0;          // submitted to the core
+  u64 writes_failed = 0;   // rejected by a node, or with an unknown outcome
   Histogram read_latency;  // only with listen_metrics
   Histogram write_latency;
   u64 input_bytes = 0;
   u64 output_bytes = 0;
   u64 keyspace_hits = 0;  // reads that found a value
   u64 keyspace_misses = 0;
-  Duration longest_turn{};      // of the event loop
+  Duration longest_turn{};      // longest event loop iteration
   u64 commands_per_second = 0;  // over the last second or so
 };
 

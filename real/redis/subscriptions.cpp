@@ -7,7 +7,7 @@
 namespace snowflk::real {
 namespace {
 
-constexpr std::size_t kSubscriptionsMax = 32;  // of each of the two kinds
+constexpr std::size_t kSubscriptionsMax = 32;  // for channels and patterns separately
 constexpr std::size_t kChannelBytesMax = 128;
 
 void begin_push(std::vector<std::byte>& out, u64 count, wire::Protocol protocol) {
@@ -27,7 +27,7 @@ void confirm_subscription(Call& call, std::optional<std::string_view> name) {
   wire::append_integer(call.out, static_cast<i64>(call.session.subscriptions()));
 }
 
-/// Refuses the call unless `names` and those of the call are within the limits.
+/// Replies with an error and returns false if `names` plus the call's arguments exceed the limits.
 bool fits_limits(Call& call, std::set<std::string> names) {
   bool fits = call.args.size() <= 1 + kSubscriptionsMax;
   for (const Bytes name : call.args.subspan(1)) {

@@ -14,7 +14,7 @@ void carry_out_unsubscribe(Call& call);
 std::optional<std::string> refuse_for_subscriber(const Session& session,
                                                  const kv::CommandSpec& spec);
 
-/// Appends a message for each subscription of `session` that fits.
+/// Appends a message for each matching subscription of `session`.
 void append_messages(const Session& session, const Notification& news, std::vector<std::byte>& out);
 
 }  // namespace snowflk::real

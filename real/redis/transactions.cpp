@@ -16,7 +16,8 @@ bool has_transactions(const Call& call) { return call.server.config.service().ty
 
 }  // namespace
 
-// If only MULTI were refused, the commands behind it would take effect one by one.
+// Opens the transaction even if unsupported. Otherwise the following commands would run
+// individually.
 void carry_out_multi(Call& call) {
   kv::Multi& transaction = call.session.transaction;
   if (std::exchange(transaction.is_open, true)) {
@@ -38,12 +39,13 @@ void carry_out_exec(Call& call) {
     return answer_error(call, "EXECABORT Transaction discarded because of previous errors.");
   }
   const bool may_write = session.user->rights >= Rights::write;
-  if (transaction.encoder.writes() && !may_write) {  // A reload has taken the right.
+  if (transaction.encoder.writes() && !may_write) {  // A reload revoked the permission.
     return answer_error(
         call, abort_transaction(session, "NOPERM a transaction needs the right to write"));
   }
   if (transaction.lacks_watch) return wire::append_null_array(call.out, session.protocol);
-  // An older leader can answer a TTL in a transaction only by an entry.
+  // An older leader can evaluate TTL in a transaction only through a log entry, so send it as a
+  // write.
   const bool is_known = call.server.node.version >= kv::spec_of(kv::Op::exec_ro).since;
   call.only_reads = !transaction.encoder.writes() && (is_known || !may_write);
   transaction.encoder.finish(call.only_reads ? kv::Op::exec_ro : kv::Op::exec, call.for_core);

@@ -1,4 +1,4 @@
-// MULTI, EXEC and WATCH. A connection gathers the transaction, and the core gets it as one command.
+// MULTI, EXEC and WATCH. A connection buffers the transaction and submits it as one command.
 #pragma once
 
 #include <string>
@@ -13,7 +13,7 @@ void carry_out_discard(Call& call);
 void carry_out_watch(Call& call);
 void carry_out_unwatch(Call& call);
 
-/// Takes the core's reply to a WATCH. False: it is an error, and the next EXEC will fail.
+/// Handles the core's reply to WATCH. Returns false for an error, after which the next EXEC fails.
 bool take_watch_reply(Session& session, Bytes reply);
 /// Ends the transaction, and returns the reply to an EXEC that is refused with `error`.
 std::string abort_transaction(Session& session, std::string_view error);

@@ -7,9 +7,9 @@
 namespace snowflk::real {
 namespace {
 
-constexpr u64 kFloatSumBytes = 32 << 10;  // They take as long as one sum of many digits.
+constexpr u64 kFloatSumBytes = 32 << 10;  // cost of a long INCRBYFLOAT, in byte equivalents
 
-/// GET and MGET return all that they see, and replies have a bound of their own.
+/// GET and MGET are exempt: they return all they read, and replies are limited separately.
 bool may_work_much(kv::Op op, u16 flags) {
   const kv::OpSpec* const spec = kv::find_op(op);
   if (spec == nullptr || op == kv::Op::get || op == kv::Op::mget) return false;
@@ -27,6 +27,7 @@ u64 offset_in(const kv::CommandView& part) {
 u64 estimate_work(Bytes command, const StepTarget& node, u64& longest) {
   longest = std::max<u64>(longest, command.size());
   if (command.size() < kv::kCommandHeaderBytes) return 0;
+  // Peek at the op and flags in the command header, to avoid decoding cheap commands.
   if (!may_work_much(static_cast<kv::Op>(command[1]), bitcask::load_le<u16>(&command[2]))) return 0;
   const auto call = machine::decode_session_call(command);
   const auto view = kv::decode_command(call ? call->command : command);

@@ -1,14 +1,14 @@
-// A short command can make every replica see and compute long values. So that work counts like the
-// bytes of a request, and a client can have only a little of it under way.
+// A short command can make every replica read or compute large values. That work is charged like
+// request bytes, which limits how much of it a client can have in flight.
 #pragma once
 
 #include "real/net/step_target.hpp"
 
 namespace snowflk::real {
 
-/// About how many bytes of values a command of the key-value store sees or computes, and does not
-/// return. `longest`: the longest value that the client's unanswered commands may have made. The
-/// call raises it for this command.
+/// Estimates the value bytes that a key-value command reads or computes without returning them.
+/// `longest` is the largest value that the client's pending commands may create; it is updated for
+/// this command.
 u64 estimate_work(Bytes command, const StepTarget& node, u64& longest);
 
 }  // namespace snowflk::real

@@ -35,6 +35,7 @@ Result<DescriptorShares> reserve_descriptors(const Config& config) {
     if (::setrlimit(RLIMIT_NOFILE, &limit) != 0) return fail_errno("raise the limit of open files");
   }
   const u64 spare = std::min<u64>(limit.rlim_cur, wanted) - fixed;
+  // A fifth of the spare descriptors goes to non-member connections, and the rest to files.
   const u64 strangers = std::min(spare / 5, limits.strangers_max);
   return DescriptorShares{.files = spare - strangers, .strangers = strangers};
 }

@@ -1,4 +1,4 @@
-// Shares the descriptors of a server among its parts, so that none can take those of another.
+// Divides the file descriptor limit among a server's components, so that none can starve another.
 #pragma once
 
 #include "core/base/types.hpp"
@@ -7,18 +7,18 @@
 
 namespace snowflk::real {
 
-/// How many descriptors a part may have, besides those of the clients.
+/// Descriptor budgets, in addition to those for client connections.
 struct DescriptorShares {
-  u64 files = 0;      // of the directory
-  u64 strangers = 0;  // see Limits::strangers_max
+  u64 files = 0;      // for files in the data directory
+  u64 strangers = 0;  // for peer port connections from non-members
 };
 
-/// Raises the limit of open files as far as needed. If it cannot be raised so far, the shares are
-/// smaller.
+/// Raises the open file limit as needed. If the hard limit is too low, shrinks the budgets, and
+/// fails if even the minimum does not fit.
 Result<DescriptorShares> reserve_descriptors(const Config& config);
 
-/// For a server in a user's process. It takes a part of the limit as it is, and leaves most to the
-/// program and to its other servers.
+/// For a server embedded in an application: takes a small fraction of the current limit without
+/// raising it.
 DescriptorShares borrow_descriptors(Config& config);
 
 }  // namespace snowflk::real

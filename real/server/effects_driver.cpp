@@ -9,7 +9,7 @@ void EffectsDriver::record(std::span<const node::Event> events) {
   };
   const Overloaded mind{
       [&](const node::FrameRejected& e) { links.refuse_frame(e.from, e.fault); },
-      // The peer breaks the protocol, or has lost state that it had promised to keep.
+      // The peer violated the protocol, or has lost state that it had acknowledged as durable.
       [&](const raft::MessageRefused& e) {
         links.refuse(e.from, "its message contradicts the protocol (" +
                                  std::string{name_of(e.contradiction)} + ")");

@@ -1,7 +1,6 @@
-// Carries out the effects of the core for the server, with one line for each kind.
+// Dispatches the core's effects to the peer links, the clients and the disk.
 //
-// It sends and writes nothing itself: it hands effects to the parts that do so at the end of the
-// turn.
+// These only queue the work. Writes and sends start at the end of the event loop iteration.
 #pragma once
 
 #include <optional>
@@ -22,7 +21,7 @@ struct EffectsDriver {
   Instant deadline = kNever;
   std::optional<node::Halt> halted = std::nullopt;
   Upkeep upkeep{};
-  Term led_term{};  // the last one whose leader it has known
+  Term led_term{};  // the latest term with a known leader
 
   void perform(const node::Send& send) { links.send(send); }
   void perform(const node::Reply& reply) { clients.reply(reply); }

@@ -50,7 +50,8 @@ Level level_of(const bitcask::Event& event) {
                                [](const bitcask::TornTailDropped&) { return Level::warn; },
                                [](const bitcask::FileMended&) { return Level::warn; },
                                [](const bitcask::RotFound&) { return Level::error; },
-                               // It comes often while it lasts; the server logs it (refusals.hpp).
+                               // Frequent while the disk is full. The server logs it with a rate
+                               // limit.
                                [](const bitcask::NoSpace&) { return Level::debug; },
                                [](const auto&) { return Level::trace; }},
                     event);

@@ -7,8 +7,8 @@
 
 namespace snowflk::real {
 
-/// Elections have the level `info`, rot and refused messages `error`, most others `debug` or
-/// `trace`.
+/// Logs elections at `info`, corruption and protocol violations at `error`, and most other events
+/// at `debug` or `trace`.
 void log_events(std::span<const node::Event> events);
 
 }  // namespace snowflk::real

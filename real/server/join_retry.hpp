@@ -1,4 +1,4 @@
-// Repeats the query to the node at `join`, with exponential backoff.
+// Retries the query to the member at the `join` address, with exponential backoff.
 //
 // Each attempt runs in a detached thread, so that neither the loop nor a shutdown waits for it.
 #pragma once
@@ -13,7 +13,7 @@ namespace snowflk::real {
 
 class JoinRetry {
  public:
-  /// Without a query it does nothing.
+  /// If `query` is null, poll() does nothing.
   explicit JoinRetry(JoinQuery query) : query_(std::move(query)) {}
 
   /// Returns an answer that has arrived, or starts an attempt if one `is_needed` and due.
@@ -26,7 +26,7 @@ class JoinRetry {
   std::future<Result<JoinAnswer>> attempt_;
   Duration backoff_{0};
   Instant retry_at_{0};
-  std::string failure_;  // as it was logged last
+  std::string failure_;  // the last error logged
 };
 
 }  // namespace snowflk::real

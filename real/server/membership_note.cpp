@@ -8,13 +8,13 @@
 namespace snowflk::real {
 namespace {
 
-/// Which members hinder the use of the newest version, or are too old for the one in use.
+/// Names the members that block the newest protocol version, or are too old for the current one.
 std::string version_note(const node::Node& node) {
   const node::Versions& versions = node.versions();
   std::vector<NodeId> older;
   bool refuses = false;
   for (const NodeId member : versions.behind(node.options().version)) {
-    if (versions.of(member) == 0) continue;  // not heard yet
+    if (versions.of(member) == 0) continue;  // version not known yet
     older.push_back(member);
     refuses = refuses || versions.refuses(member);
   }

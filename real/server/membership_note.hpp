@@ -1,4 +1,4 @@
-// Says in a sentence who does not take part because of a lost disk, for the log and for INFO.
+// Operator warnings about membership, versions and state divergence, for the log and INFO.
 #pragma once
 
 #include <string>
@@ -7,9 +7,9 @@
 
 namespace snowflk::real {
 
-/// Empty: all members count.
+/// Explains which members are excluded from quorums or hold up an upgrade. Empty if none.
 std::string membership_note(const node::Node& node);
-/// Whose state differed in the last comparison, in a sentence; empty: nobody's.
+/// Explains whose state diverged in the last consistency check. Empty if all agreed.
 std::string divergence_note(const node::Node& node);
 
 }  // namespace snowflk::real

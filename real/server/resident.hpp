@@ -1,4 +1,4 @@
-// A client that lives in the server's thread, and needs no socket.
+// An in-process client that runs on the server's thread, without a socket.
 #pragma once
 
 #include "core/node/node.hpp"
@@ -8,16 +8,16 @@ namespace snowflk::real {
 
 class Resident {
  public:
-  /// Its requests have client numbers from here on. Connections have lower ones.
+  /// In-process requests use client ids from here up. Network connections use lower ones.
   static constexpr u64 kFirstClient = u64{1} << 62;
 
-  /// After each step, also after its own. It must not step the node.
+  /// Called after every step, including those that this client triggers. Must not step the node.
   virtual void after(const node::Node& node, const node::Effects& effects) = 0;
-  /// At the end of each turn.
+  /// Called at the end of each event loop iteration.
   virtual void settle(const node::Node& node, StepTarget& target, Instant now) = 0;
-  /// When it needs settle() at the latest.
+  /// When `settle` must next be called.
   [[nodiscard]] virtual Instant deadline() const = 0;
-  /// Its requests wait until `end`, like those of new connections.
+  /// Delays this client's requests until `end`, as is done for new connections.
   virtual void hold_until(Instant end) = 0;
 
  protected:

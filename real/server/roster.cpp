@@ -10,7 +10,7 @@
 namespace snowflk::real {
 namespace {
 
-/// An earlier version takes connections only from higher ids.
+/// Releases without membership changes accept connections only from higher node ids.
 Dialling dialling_of(const node::Node& node) {
   if (node.directories().is_removed()) return Dialling::none;
   const bool may_change = node.options().joins || node.versions().needed() >= raft::kWholeRaftSince;
@@ -63,7 +63,8 @@ bool Roster::lacks_address() const {
   });
 }
 
-/// The log does not tell them while it cannot be read, nor while a newcomer replays it.
+/// The current member ids. The Raft configuration cannot be used while the log is unreadable, or
+/// while a joining node is still replaying it.
 std::vector<NodeId> Roster::present_ids(const node::Node& node) const {
   const raft::Raft* raft = node.raft();
   if (raft != nullptr && (!table_.has_changed() || raft->configuration_index() >= table_.as_of)) {
@@ -89,7 +90,7 @@ std::vector<Member> Roster::with_addresses(std::span<const NodeId> ids) const {
     if (const auto logged = parse_addresses(id, row != nullptr ? row->address : "")) {
       complete(member, std::span{&*logged, 1});
     } else {
-      complete(member, listed_);  // It may be on its way out.
+      complete(member, listed_);  // Keep the known address of a member being removed.
       complete(member, told_);
     }
   }

@@ -1,7 +1,7 @@
 // The members of a node's cluster with their addresses, and which of them it dials.
 //
-// An address in the node's own `peers` wins over that in the log, and this over what the node was
-// told when it joined.
+// Addresses come from, in order of precedence: the `peers` setting, the Raft log, and the reply to
+// the join query.
 #pragma once
 
 #include <span>
@@ -16,19 +16,19 @@ namespace snowflk::real {
 
 class Roster {
  public:
-  /// `config` outlives the value.
+  /// `config` must outlive this object.
   explicit Roster(const Config& config) : config_(config), told_(config.told) {}
 
-  /// Takes what `node` knows now. Returns whether anything may have changed.
+  /// Updates the lists from `node`. Returns whether anything may have changed.
   bool follow(const node::Node& node);
-  /// Takes a newer answer of the node at `join`, for the next follow().
+  /// Stores the members from a newer join reply, for the next update.
   void set_told(std::vector<Member> told);
   /// Whether the address of another member is unknown.
   [[nodiscard]] bool lacks_address() const;
 
-  /// Ascending. The address of one may be unknown.
+  /// The current members, sorted by id. Addresses may be unknown.
   [[nodiscard]] std::span<const Member> members() const { return members_; }
-  /// The same, and those whose removal is not known to be committed.
+  /// members(), plus those whose removal is not known to be committed.
   [[nodiscard]] std::span<const Member> listed() const { return listed_; }
   [[nodiscard]] Dialling dialling() const { return dialling_; }
 
@@ -39,7 +39,7 @@ class Roster {
   const Config& config_;
   std::vector<Member> told_;
   bool has_new_told_ = false;
-  // These four are as follow() has last seen them.
+  // The node's state at the last update, for detecting changes.
   raft::Configuration configuration_;
   node::DirectoryTable table_;
   node::Phase phase_ = node::Phase::stopped;

@@ -16,17 +16,18 @@ namespace snowflk::real {
 namespace {
 
 constexpr Duration kTurnMax = milliseconds(5);
-constexpr Duration kDirectoryTimeout = seconds(3);  // for a server that was just killed
+constexpr Duration kDirectoryTimeout = seconds(3);  // wait for a killed server to release its lock
 constexpr Duration kBootMax = seconds(3600);
 constexpr Duration kDirectoryLookInterval = milliseconds(500);
 
-/// Whether the node is told to begin a cluster of one. That cluster may exist and have grown.
+/// Whether the node is bootstrapping a single-node cluster. If it lost its disk, that cluster may
+/// already exist and have more members.
 bool founds_alone(const node::Options& options) {
   return options.bootstrap && !options.joins && options.voters.size() == 1;
 }
 
-/// Whether the node has removed `file` itself. A read that was under way then fails, and the node
-/// reads elsewhere.
+/// Whether the node itself has removed `file`. A read in flight then fails harmlessly, and the node
+/// retries at the data's new location.
 bool has_dropped(const node::Node& node, bitcask::FileId file) {
   if (node.raft() == nullptr || !bitcask::is_numbered(file.kind)) return false;
   const bitcask::Manifest& manifest = node.store().manifest();
@@ -60,7 +61,7 @@ Result<std::unique_ptr<Server>> Server::start(Config config, Surroundings around
   return server;
 }
 
-/// The type is claimed last, because undo_start() cannot take that back.
+/// The TYPE file is written last, because undo_start() cannot undo that.
 Result<void> Server::open_all() {
   if (auto read = secrets_.read(config_); !read) return read;
   if (auto added = poller_.add(around_.control, {.source = Source::control}); !added) return added;
@@ -101,7 +102,7 @@ Result<void> Server::open_ports() {
 }
 
 void Server::undo_start() {
-  around_.watcher.reset();  // Its file may lie in the directory.
+  around_.watcher.reset();  // The journal file may be in the data directory.
   if (directory_) directory_->undo_open();
 }
 
@@ -168,14 +169,14 @@ void Server::log_open_ports() {
   }
 }
 
-/// Logs why the node refuses, when that changes.
+/// Logs why the node has stopped participating (e.g. corruption), whenever the reason changes.
 void Server::log_damage() {
   if (node_.refusing_reason() == damage_) return;
   damage_ = node_.refusing_reason();
   if (!damage_.empty()) log(LogLevel::error, "does not take part in the cluster: {}", damage_);
 }
 
-/// Logs who does not take part, when that changes.
+/// Logs the membership warning whenever it changes.
 void Server::log_membership() {
   std::string note = membership_note(node_);
   if (note == membership_note_ || driver_->halted) return;
@@ -183,7 +184,7 @@ void Server::log_membership() {
   membership_note_ = std::move(note);
 }
 
-/// Logs whose state differs, when that changes.
+/// Logs the state divergence warning whenever it changes.
 void Server::log_divergence() {
   std::string note = divergence_note(node_);
   if (note == divergence_note_) return;
@@ -205,7 +206,7 @@ void Server::log_lease() {
   }
 }
 
-/// Logs once that the time of the log is ahead of this node's clock.
+/// Warns once if the Raft log's timestamps are ahead of this node's clock.
 void Server::log_time() {
   if (has_logged_time_) return;
   const std::string note = lead_note(node_.replica().records().deadlines().time(), now_.wall);
@@ -226,7 +227,7 @@ void Server::turn() {
   if (driver_->deadline <= now_.monotonic) step(node::DeadlinePassed{});
   links_->on_time(now_.monotonic);
   clients_->on_time(now_.monotonic);
-  now_ = real::now();  // A span must not begin before its request was received.
+  now_ = real::now();  // A relative TTL must not start before its request was received.
   const bool publishes = monitor_ && monitor_->deadline() <= now_.monotonic;
   if (publishes) read_probe_.poll(node_, *links_, now_.monotonic);
   finish_turn();
@@ -255,10 +256,9 @@ void Server::dispatch(const Ready& ready) {
   }
 }
 
-/// The disk gets its work first, so that it runs while the loop sends. Sending may lead to more
-/// work for the disk. A client that sends requests as fast as it gets replies could keep the turn
-/// from ending. So after kTurnMax the rest waits for the next turn, which first serves peers and
-/// deadlines.
+/// Submits disk work first, so that it overlaps with sending, which can in turn produce more disk
+/// work. A fast client could keep this loop busy forever, so after `kTurnMax` the rest is deferred
+/// to the next iteration, which serves peers and timers first.
 void Server::finish_turn() {
   log_damage();
   if (roster_.follow(node_)) links_->follow(roster_.listed(), roster_.dialling(), now_.monotonic);
@@ -292,8 +292,9 @@ void Server::step(const node::Input& input) {
   const auto* request = std::get_if<node::ClientRequest>(&input);
   gathers_ = request != nullptr && request->more_follow;
   if (driver_->halted) return;
-  // A promise not to vote counts from a time after the request for it has come, and a lease must
-  // hold at a time after the read has come. The process may have stood still since the turn began.
+  // Reread the clock for lease safety, since the process may have been paused. A follower's promise
+  // not to vote must start after the leader's message arrived, and a lease must be checked after
+  // the read arrived.
   if (std::holds_alternative<node::FrameReceived>(input) ||
       (config_.options.leases && request != nullptr)) {
     now_ = real::now();
@@ -366,8 +367,8 @@ void Server::on_read(const ReadResult& read) {
       failure.error == ENOENT && has_dropped(node_, read.file));
 }
 
-/// If the node halts at a failed call, that call is the reason: the node knows no file and no
-/// errno. If it goes on, the call is logged, unless it `is_usual`.
+/// If a failed system call halts the node, reports that failure as the reason, because the core
+/// knows neither the path nor the errno. Otherwise logs it, unless `is_usual`.
 void Server::step_after_failure(const node::Input& input, const Failure& failure, bool is_usual) {
   if (driver_->halted) return;
   step(input);
@@ -379,15 +380,16 @@ void Server::step_after_failure(const node::Input& input, const Failure& failure
   }
 }
 
-/// Checks that the directory still exists. Open files outlive their names, so a node that only
-/// reads would not notice its removal.
+/// Checks that the data directory still exists. Open descriptors keep working after an unlink, so a
+/// node that only reads would not notice otherwise.
 void Server::look_at_directory() {
   look_at_ = now_.monotonic + kDirectoryLookInterval;
   if (!directory_->lacks_metadata()) return;
   halt_for_disk("the directory " + config_.data_dir + " was removed or emptied");
 }
 
-/// The node at `join` may have been down at the start, and the members may have changed since.
+/// Repeats the join query: its target may have been down at startup, or the members may have
+/// changed.
 void Server::retry_join() {
   if (driver_->halted || node_.phase() == node::Phase::booting) return;
   const node::MemberDirectories& directories = node_.directories();
@@ -402,7 +404,8 @@ void Server::retry_join() {
   roster_.set_told(std::move(answer->members));
 }
 
-/// The allocator keeps what a flush or an expiry has freed, unless it is told otherwise.
+/// Returns freed memory to the OS once the keydir has shrunk to a quarter, e.g. after FLUSHALL or
+/// mass expiry.
 void Server::give_memory_back() {
   constexpr u64 kRowsMin = 10'000;
   const bitcask::Records& records = node_.replica().records();

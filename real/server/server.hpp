@@ -1,7 +1,12 @@
-// A server: one node, its disk, its peers and its clients, driven by one thread.
+// The server: a single-threaded event loop that drives one node with real sockets and files.
 //
-// Owns the loop: waits, steps the core for all that is ready, hands the disk its work, and sends.
-// Each part has a file of its own.
+// The core is sans-IO, so the server runs the same code as the simulator and contains no Raft
+// logic. Each iteration waits on epoll, steps the core with every ready input, hands disk
+// operations to `FileDisk`, and flushes `Links` (peers) and `Clients`. Flushing once per iteration
+// batches writes and messages.
+//
+// Only the event loop thread touches the node. Syncs, DNS lookups, password hashing and HTTP run on
+// other threads, so that they do not delay heartbeats.
 #pragma once
 
 #include <functional>
@@ -28,8 +33,8 @@ namespace snowflk::real {
 
 class Server;
 
-/// What the process gives to one of its servers. A server changes nothing that is the process's:
-/// no signal, no limit and no logger.
+/// What the host process provides to a server. A server never changes process-wide state such as
+/// signal handlers, resource limits or the logger.
 struct Surroundings {
   DescriptorShares descriptors;
   /// Whenever this descriptor can be read, the server's thread calls on_control().
@@ -37,27 +42,28 @@ struct Surroundings {
   std::function<void(Server&)> on_control;
   std::unique_ptr<StepWatcher> watcher;  // may be null
   Resident* resident = nullptr;          // may be null; it outlives the server
-  std::function<void()> on_loaded{};     // may be null; called once, when the directory is read
+  std::function<void()> on_loaded{};     // optional; called once when recovery has finished
 };
 
 class Server final : private StepTarget, public StatusSource {
  public:
-  /// Opens the directory and the ports, or leaves all as it was. REQUIRES: settle(config) has
-  /// succeeded.
+  /// Opens the directory and the ports, undoing its changes on failure. REQUIRES: `config` has been
+  /// completed and validated (config.hpp).
   static Result<std::unique_ptr<Server>> start(Config config, Surroundings around);
 
-  /// Serves until it is asked to stop, or cannot go on.
+  /// Serves until asked to stop, or until a fatal error.
   node::Halt run();
 
-  // The rest is for Surroundings::on_control.
-  /// The node answers what it has accepted, and run() returns. A second call ends it at once.
+  // Call the methods below only on the server's thread, i.e. from `on_control`.
+  /// Graceful shutdown: run() returns once accepted requests are answered. A second call stops
+  /// immediately.
   void stop();
   /// Reads the users and the certificates again, and logs the outcome.
   Result<void> reload();
-  /// Cuts the node off from its peers, or joins it again.
+  /// Isolates the node from its peers, or reconnects it.
   void cut_off(bool cut) { links_->cut_off(cut); }
 
-  // ---- What it says of itself (server_status.cpp) --------------------------------------------
+  // ---- Status reporting (server_status.cpp) --------------------------------------------------
   [[nodiscard]] NodeStatus status() const override;
   [[nodiscard]] Report report() const;
   std::vector<Report> survey(bool offers_number) override;
@@ -102,32 +108,33 @@ class Server final : private StepTarget, public StatusSource {
   Roster roster_{config_};
   JoinRetry join_retry_{config_.join_query};
   std::optional<Directory> directory_;
-  BootFiles boot_files_;  // until the node has taken them
+  BootFiles boot_files_;  // cleared once passed to the node
   Surroundings around_;
-  std::unique_ptr<FileDisk> disk_;  // must end before node_: its thread reads node_'s bytes
+  std::unique_ptr<FileDisk> disk_;  // destroyed before node_, whose buffers its threads read
   std::unique_ptr<Links> links_;
   std::unique_ptr<Clients> clients_;
   std::unique_ptr<Monitor> monitor_;  // may be null
   ReadProbe read_probe_;
   std::optional<EffectsDriver> driver_;
   std::vector<DiskResult> disk_results_;
-  bool unfinished_ = false;   // the last turn left work
-  u64 peak_rows_ = 0;         // of the keydir and its changes, since memory was last given back
-  bool gathers_ = false;      // The last input has told the core that more requests follow.
-  bool joined_ = false;       // the directory was checked, and links are open
-  Instant look_at_ = kNever;  // when to look whether the directory is still there
+  bool unfinished_ = false;           // the last iteration left work undone
+  u64 peak_rows_ = 0;                 // peak keydir entries and pending changes since malloc_trim()
+  bool gathers_ = false;              // the last input told the core that more requests follow
+  bool joined_ = false;               // the directory was checked, and links are open
+  Instant look_at_ = kNever;          // time of the next periodic housekeeping
   std::map<int, Refusals> refusals_;  // by errno, so that one cause does not hide another
   TypeRenewal type_renewal_;
-  NodeId offered_;  // the last number that was offered to a newcomer
+  NodeId offered_;  // the last node id offered to a joining node
   Instant offered_until_ = kLongAgo;
-  std::string membership_note_;  // as it was logged last
-  std::string divergence_note_;  // likewise
-  std::string damage_;           // likewise
-  std::string_view lease_note_;  // likewise
+  /// The warnings last logged, so that only changes are logged.
+  std::string membership_note_;
+  std::string divergence_note_;
+  std::string damage_;
+  std::string_view lease_note_;
   bool has_logged_time_ = false;
-  std::set<std::string> warned_;  // of open ports
+  std::set<std::string> warned_;  // warnings already logged about unprotected ports
   bool reload_failed_ = false;
-  u64 stops_ = 0;  // how often it was asked to stop
+  u64 stops_ = 0;  // number of calls to stop()
 };
 
 }  // namespace snowflk::real

@@ -1,4 +1,4 @@
-// What a server says of itself and of its cluster: in INFO, RAFT.STATUS, metrics and to its peers.
+// Builds the server's status for INFO, RAFT.STATUS, metrics and peers.
 #include <algorithm>
 #include <set>
 
@@ -14,7 +14,7 @@
 namespace snowflk::real {
 namespace {
 
-/// A newcomer needs so long at most from asking for a number to connecting with it.
+/// How long an offered node id stays reserved, which gives the joining node time to connect.
 constexpr Duration kOfferTime = seconds(3);
 
 template <class Is>
@@ -26,7 +26,7 @@ std::vector<NodeId> members_that(const raft::Configuration& configuration, Is is
   return ids;
 }
 
-/// What is wrong with the node itself; empty: nothing.
+/// Describes a problem local to this node, or returns an empty string.
 std::string_view own_problem(const NodeStatus& node) {
   if (!node.refusing_reason.empty()) return node.refusing_reason;
   if (node.loading) return "it loads its data";
@@ -192,7 +192,8 @@ Report Server::report() const {
   return report;
 }
 
-/// What this node knows of `id`, and then what that has said. Only the first line of a name counts.
+/// Our own fields about `id`, followed by its latest report. For duplicate names the first line
+/// wins.
 Report Server::report_of(NodeId id) const {
   const bool is_self = id == config_.options.self;
   const Link* link = links_->link_to(id);
@@ -229,7 +230,7 @@ std::vector<Report> Server::survey(bool offers_number) {
   if (offers_number) {
     if (now_.monotonic >= offered_until_) offered_ = NodeId{};
     const NodeId highest = std::max({offered_, *ids.rbegin(), node_.members().highest()});
-    offered_ = NodeId{highest.value + 1};  // After the last number, this is nobody.
+    offered_ = NodeId{highest.value + 1};  // Wraps to 0 (no node) if the ids are exhausted.
     offered_until_ = now_.monotonic + kOfferTime;
     reports[0].add("offered", offered_.value);
   }

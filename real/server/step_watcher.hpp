@@ -1,4 +1,4 @@
-// Sees each step of a server's node.
+// Observes every step of a server's node, e.g. to record a journal for replay.
 #pragma once
 
 #include "core/node/node.hpp"
@@ -12,11 +12,11 @@ class StepWatcher {
   StepWatcher(const StepWatcher&) = delete;
   StepWatcher& operator=(const StepWatcher&) = delete;
   virtual ~StepWatcher() = default;
-  /// Once the server has its directory and its ports. A failure ends the start.
+  /// Called once the directory and ports are open. A failure aborts startup.
   virtual Result<void> open() = 0;
-  /// Right before `node` takes `input`.
+  /// Called just before `node` processes `input`.
   virtual void before(const node::Node& node, const node::Now& now, const node::Input& input) = 0;
-  /// Before the effects are carried out.
+  /// Called after the step, before its effects are executed.
   virtual void after(const node::Node& node, const node::Effects& effects) = 0;
 };
 

@@ -19,7 +19,7 @@ void LiveBytes::walk(const node::Node& node) {
   }
   const auto count = [&](Bytes /*key*/, u64 slot) {
     if (!bitcask::Records::is_placed(slot)) {
-      begun_at_ = {};  // The next walk finds it on disk.
+      begun_at_ = {};  // Not on disk yet, so force another scan.
       return;
     }
     const auto location = bitcask::RecordLocation::unpack(slot);

@@ -8,24 +8,24 @@
 namespace snowflk::real {
 
 struct SpaceUse {
-  u64 live = 0;  // of the records that hold the present values
-  u64 dead = 0;  // the rest of the files that can be merged
+  u64 live = 0;  // bytes of records that hold current values
+  u64 dead = 0;  // bytes that a merge could reclaim
 };
 
 class LiveBytes {
  public:
-  /// Walks on for about 100 microseconds, unless nothing has changed.
+  /// Continues the scan for about 100 microseconds. Starts no new scan if the store is unchanged.
   void walk(const node::Node& node);
-  /// As the last whole walk has found it.
+  /// The result of the last complete scan.
   [[nodiscard]] SpaceUse use() const { return use_; }
 
  private:
   void finish(const bitcask::Manifest& manifest);
 
-  std::pair<LogIndex, u64> begun_at_{};  // the applied index, and the generation of the manifest
-  u64 next_file_ = 0;                    // Files from this number on are newer than the walk.
+  std::pair<LogIndex, u64> begun_at_{};  // applied index and manifest generation at scan start
+  u64 next_file_ = 0;                    // files numbered from here were created during the scan
   std::size_t table_ = 0;
-  std::map<u64, u64> live_;  // by file
+  std::map<u64, u64> live_;  // live bytes by file number
   SpaceUse use_;
 };
 

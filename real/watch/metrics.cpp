@@ -15,10 +15,10 @@ namespace {
 
 constexpr Duration kLoopSilenceMax = seconds(5);
 
-/// No label has text of a user, so none needs escapes.
+/// Builds the Prometheus text. Labels never contain user input, so they need no escaping.
 class MetricsPage {
  public:
-  /// A name that ends in _total is that of a counter.
+  /// Starts a metric family. Names that end in _total are counters.
   void begin(std::string_view name, std::string_view help, std::string_view type = "gauge") {
     name_ = name;
     text += fmt::format("# HELP {0} {1}\n# TYPE {0} {2}\n", name, help,

@@ -9,30 +9,30 @@
 
 namespace snowflk::real {
 
-/// A copy of what the loop knows, for other threads.
+/// A snapshot of the event loop's state that other threads can read.
 struct Readings {
   Instant taken{};
-  NodeStatus node{};  // without its members, which are borrowed
+  NodeStatus node{};  // `members` is cleared, because it is a borrowed span
   Counters counters{};
   Histogram sync_latency{};
   u64 clients = 0;
   u64 proposals_pending = 0;
   u64 peer_handshakes_refused = 0;
-  i64 certificate_ends = 0;  // 0: there is none
-  u32 protection = 0;        // a digest of the users and the modes of TLS
+  i64 certificate_ends = 0;  // expiry in Unix seconds; 0 without a certificate
+  u32 protection = 0;        // hash of the users and TLS modes
   bool reload_failed = false;
   bool is_stopping = false;
   bool is_caught_up = false;                     // see read_probe.hpp
-  std::vector<std::pair<NodeId, bool>> peers{};  // the other members, and whether each is linked
+  std::vector<std::pair<NodeId, bool>> peers{};  // (other member, is connected)
   SpaceUse space{};
 
-  /// Why the node needs help; empty: it does not.
+  /// Why /health fails, or empty if the node is healthy.
   [[nodiscard]] std::string why_unhealthy(Instant now) const;
-  /// Why clients should ask another node; empty: this one serves them.
+  /// Why /ready fails, or empty if the node can serve clients.
   [[nodiscard]] std::string why_not_ready(Instant now) const;
 };
 
-/// It asks the system for the room on the disk and for the process's use, so it may block.
+/// Renders /metrics. It queries the OS for disk space and process statistics, so it may block.
 std::string metrics_text(const Config& config, const Readings& readings, Instant now);
 
 }  // namespace snowflk::real

@@ -14,7 +14,8 @@ Result<std::unique_ptr<Monitor>> Monitor::start(const Config& config, Readings f
 }
 
 void Monitor::publish(Readings readings, const node::Node& node) {
-  deadline_ = readings.taken + milliseconds(100);
+  constexpr Duration kMetricsPublishInterval = milliseconds(100);
+  deadline_ = readings.taken + kMetricsPublishInterval;
   live_bytes_.walk(node);
   readings.space = live_bytes_.use();
   const std::unique_lock lock{mutex_, std::try_to_lock};

@@ -1,7 +1,7 @@
 // Serves /metrics, /health and /ready.
 //
-// The loop publishes its readings ten times a second, and other threads answer from the last ones.
-// So a request gives the loop no work, and the loop never waits for one.
+// The event loop publishes a snapshot ten times a second, and the HTTP threads answer from the
+// latest one. A request therefore never adds work to the loop or blocks it.
 #pragma once
 
 #include <memory>
@@ -14,7 +14,7 @@ namespace snowflk::real {
 
 class Monitor {
  public:
-  /// `config` outlives the value, and does not change.
+  /// `config` must outlive the result and must not change.
   static Result<std::unique_ptr<Monitor>> start(const Config& config, Readings first);
 
   /// When to call publish().
@@ -29,9 +29,9 @@ class Monitor {
   const Config& config_;
   Instant deadline_{0};
   LiveBytes live_bytes_;
-  std::mutex mutex_;  // for readings_
+  std::mutex mutex_;  // guards `readings_`
   Readings readings_;
-  std::unique_ptr<HttpServer> http_;  // the last member: its threads use the others
+  std::unique_ptr<HttpServer> http_;  // declared last, because its threads use the other members
 };
 
 }  // namespace snowflk::real

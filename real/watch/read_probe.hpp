@@ -1,8 +1,8 @@
 // Measures whether the node could serve a read in time, without giving the core a request.
 //
-// A probe takes the steps of a read: it asks the leader for its commit index, and waits until this
-// node has applied that entry. The node's own commit index would not do, because it never exceeds
-// the entries that have arrived.
+// A probe mimics a ReadIndex read: it asks the leader for its commit index, and waits until this
+// node has applied that entry. The local commit index cannot show lag, because it never exceeds the
+// entries received.
 #pragma once
 
 #include <optional>
