@@ -50,7 +50,7 @@ Result<KeyPair> make_key_pair(const std::string& subject, int days, Extensions e
     good = extension && X509_add_ext(it, extension.get(), -1) == 1;
   }
   if (good && X509_sign(it, signer->key.get(), EVP_sha256()) > 0) return made;
-  return lasting_failure("cannot make the certificate " + subject + ": " + openssl::take_error());
+  return lasting_failure("cannot create the certificate " + subject + ": " + openssl::take_error());
 }
 
 /// Writes and syncs a temporary file next to `path`, and returns its name.

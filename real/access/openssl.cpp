@@ -76,7 +76,7 @@ AlternativeNames names_in(const X509* certificate) {
 std::string take_error() {
   const char* const reason = ERR_reason_error_string(ERR_peek_error());
   ERR_clear_error();
-  return reason != nullptr ? reason : "OpenSSL names no cause";
+  return reason != nullptr ? reason : "unknown OpenSSL error";
 }
 
 Result<std::vector<Owned<X509>>> read_certificates(const std::string& path) {

@@ -22,7 +22,7 @@ Result<TlsContext> read_own_certificate(const Config& config) {
   if (!context) return context;
   const std::string& path = config.tls.cert;
   if (const i64 end = context->ends(); end <= std::time(nullptr)) {
-    return lasting_failure(fmt::format("{} or its authority expired at {}Z", path, utc_text(end)));
+    return lasting_failure(fmt::format("{} or its CA expired at {}Z", path, utc_text(end)));
   }
   if (config.tls_peers == TlsMode::off) return context;
   const PeerName self{config.options.cluster, config.options.self};
@@ -73,7 +73,7 @@ std::string Secrets::summary(const Config& config) const {
     text =
         fmt::format("{} user{}{}", users.size(), users.size() == 1 ? "" : "s", tls ? ", and " : "");
   }
-  return tls ? text + "a certificate that ends at " + utc_text(certificate_ends) + "Z" : text;
+  return tls ? text + "a certificate that expires at " + utc_text(certificate_ends) + "Z" : text;
 }
 
 std::vector<std::string> warnings_of(OpenPorts open, const Config& config, const Users& users) {
@@ -83,7 +83,7 @@ std::vector<std::string> warnings_of(OpenPorts open, const Config& config, const
   };
   if (open.clients && users.anonymous() && config.tls_clients != TlsMode::mutual) {
     warn("clients", config.users_file.empty() ? "it needs no password: set users_file"
-                                              : "the user default needs no password");
+                                              : "the default user needs no password");
   } else if (open.clients && !requires_tls(config.tls_clients)) {
     warn("clients", "passwords may reach it unencrypted: set tls_cert, and tls_clients to on");
   }

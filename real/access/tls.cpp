@@ -92,7 +92,7 @@ Result<TlsContext> TlsContext::load(const TlsFiles& files) {
   // Threads of a node or a client may still use OpenSSL while the program exits.
   OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, nullptr);
   SSL_CTX* const context = SSL_CTX_new(TLS_method());
-  if (context == nullptr) return lasting_failure("cannot set TLS up: " + openssl::take_error());
+  if (context == nullptr) return lasting_failure("cannot initialize TLS: " + openssl::take_error());
   TlsContext loaded;
   loaded.context_.reset(context, SSL_CTX_free);
   // Keep a higher minimum version if the system configuration sets one.
@@ -170,7 +170,7 @@ TlsSession::TlsSession(const TlsContext& context, const TlsRole& role)
     : ssl_(SSL_new(context.context_.get())) {
   BIO* const pipe = ssl_ != nullptr && expect_host(ssl_, role.host) ? make_pipe() : nullptr;
   if (pipe == nullptr) {
-    failure_ = "TLS cannot begin: " + openssl::take_error();
+    failure_ = "cannot start TLS: " + openssl::take_error();
     return;
   }
   SSL_set_bio(ssl_, pipe, pipe);

@@ -29,8 +29,9 @@ std::expected<std::optional<User>, std::string_view> user_in(const std::string& 
   if (!granted) return std::unexpected{"the rights must be one word: read, write or admin"};
   User user{.name = name, .rights = *granted, .password = PasswordHash::parse(hash)};
   if (user.password || (hash == kNoPassword && name == kDefaultUser)) return user;
-  return std::unexpected{hash == kNoPassword ? "only the user default can have nopass"
-                                             : "the third word is no hash of snowflk password"};
+  return std::unexpected{hash == kNoPassword
+                             ? "only the default user can have nopass"
+                             : "the third field is not a hash from 'snowflk password'"};
 }
 
 }  // namespace
@@ -68,7 +69,8 @@ Result<Users> Users::parse(std::string_view text, const std::string& path) {
       return lasting_failure(fmt::format("{}:{}: an earlier line has the same user", path, number));
     }
   }
-  if (users.size() == 0) return lasting_failure(path + " has no user: snowflk password makes one");
+  if (users.size() == 0)
+    return lasting_failure(path + " has no users: create one with 'snowflk password'");
   for (const auto& [name, user] : users.by_name_) {
     users.digest_ = static_cast<u32>(hash64(as_bytes(user->line()), users.digest_));
   }

@@ -56,7 +56,7 @@ AdminResult<DataDirectory> DataDirectory::open(const std::string& path) {
     directory.files_.emplace(*file, File{std::move(fd), static_cast<u64>(status.st_size)});
   }
   if (directory.files_.empty()) {
-    return admin_error(AdminError::bad_argument, path + ": it holds no files of a node");
+    return admin_error(AdminError::bad_argument, path + ": not a snowflk data directory");
   }
   return directory;
 }

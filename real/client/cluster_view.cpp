@@ -130,8 +130,8 @@ Result<ClusterView> ClusterContact::ask(std::span<const std::string> words) {
     return fail_at_node(answer->text.substr(0, 200));
   }
   if (answer->items.size() < 3) {
-    return fail_at_node(
-        "it is not a node of snowflk, or it runs an older version: upgrade it first", true);
+    return fail_at_node("it is not a snowflk node, or it runs an older version: upgrade it first",
+                        true);
   }
   ClusterView view{
       .type = answer->items[0].text, .cluster = Report{answer->items[1].text}, .nodes = {}};

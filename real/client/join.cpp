@@ -53,7 +53,7 @@ Result<void> check_cluster(ClusterId own, const ClusterView& view) {
 
 Result<std::vector<Member>> members_in(const ClusterView& view, const Address& asked) {
   if (view.best_informed().text("members").empty()) {
-    return fail("its cluster has not begun, or it reaches no member that runs");
+    return fail("its cluster has not bootstrapped, or it cannot reach a running member");
   }
   std::vector<Member> members;
   for (const NodeId id : view.members()) {
@@ -88,8 +88,8 @@ Result<void> take_number(Config& config, const ClusterView& view, ClusterContact
   NodeId& self = config.options.self;
   if (view.of(self).number("connected") != 0) {
     return fail(fmt::format(
-        "node {} runs already: stop it, or {}", self.value,
-        config.tls.cert.empty() ? "leave node_id out" : "make a certificate with a new number"));
+        "node {} is already running: stop it, or {}", self.value,
+        config.tls.cert.empty() ? "leave node_id out" : "issue a certificate for a new node id"));
   }
   const Report& known = view.best_informed();
   if (known.lists("members", self)) return {};
@@ -101,7 +101,7 @@ Result<void> take_number(Config& config, const ClusterView& view, ClusterContact
         text_of(own), member.id.value));
   }
   if (known.number("uses") < raft::kWholeRaftSince) {
-    return fail("its cluster takes newcomers only when all members are upgraded");
+    return fail("its cluster accepts new nodes only when all members are upgraded");
   }
   const NodeId highest = known.id("highest");
   if (!config.given("node_id")) {
@@ -111,7 +111,7 @@ Result<void> take_number(Config& config, const ClusterView& view, ClusterContact
   }
   if (self > highest) return {};
   return lasting_failure(fmt::format(
-      "the number of a newcomer must be higher than {}, but it is {}", highest.value, self.value));
+      "the id of a joining node must be higher than {}, but it is {}", highest.value, self.value));
 }
 
 /// The query does not compare the replicated types, because the peer handshake does.
@@ -190,7 +190,7 @@ Result<void> learn_of_cluster(Config& config, std::string& warning) {
   const bool joins = config.join.given();
   if (config.data_dir.empty()) {
     if (!joins) return {};
-    return lasting_failure("data_dir is missing: which directory is for the log?");
+    return lasting_failure("data_dir is missing: set it to the node's data directory");
   }
   const auto ids = ids_in(config.data_dir);
   if (ids && (joins || !ids->founders.empty())) {
@@ -210,7 +210,7 @@ Result<void> learn_of_cluster(Config& config, std::string& warning) {
   if (config.founders.empty()) {
     if (auto learned = ask_with_retries(config, *access, !ids); !learned) return learned;
   } else if (const Result<void> learned = ask_cluster(config, *access, false); !learned) {
-    warning = learned.error().text + ". The node starts with what it knows";
+    warning = learned.error().text + ". Starting with the locally known members";
   }
   config.join_query = make_query(config, *access);
   if (warning.empty() && ids && !ids->begun && !ids->founders.empty()) {

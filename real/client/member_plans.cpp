@@ -53,10 +53,10 @@ NextStep plan_step(const Result<ClusterView>& view, ClusterContact& contact, con
     return {StepKind::wait, view ? "there is no leader" : view.error().text};
   }
   if (leader->number("changing") != 0) {
-    return {StepKind::wait, "a change of the members is under way"};
+    return {StepKind::wait, "a membership change is in progress"};
   }
   if (!leader->id("transferee").nobody() || !leader->lists("voters", leader->id("id"))) {
-    return {StepKind::wait, "the leader hands over"};
+    return {StepKind::wait, "a leadership transfer is in progress"};
   }
   NextStep step = plan(*view, *leader, accepted);
   return step.kind == StepKind::send ? send_step(std::move(step), contact) : step;
@@ -109,25 +109,25 @@ std::optional<NextStep> doubt_newcomers(const std::vector<NodeId>& added, const 
                                         NodeId highest) {
   if (added.front() <= highest) {
     return NextStep{StepKind::refuse,
-                    fmt::format("the number of a newcomer must be higher than {}. Start node {} "
+                    fmt::format("the id of a joining node must be higher than {}. Start node {} "
                                 "with --join on an empty directory, and without node_id",
                                 highest.value, added.front().value)};
   }
   const std::vector<NodeId> waiting = view.newcomers();
   for (const NodeId id : added) {
     if (std::ranges::find(waiting, id) != waiting.end()) continue;
-    std::string text = fmt::format("no newcomer {} is connected to member {}. Start it with --join",
-                                   id.value, view.cluster.number("asked"));
-    for (const NodeId other : waiting) text += fmt::format("; newcomer {} waits", other.value);
+    std::string text =
+        fmt::format("no joining node {} is connected to member {}. Start it with --join", id.value,
+                    view.cluster.number("asked"));
+    for (const NodeId other : waiting)
+      text += fmt::format("; node {} is waiting to join", other.value);
     return NextStep{StepKind::doubt, text};
   }
   for (const NodeId id : waiting) {
     if (id <= highest || id > added.back() || std::ranges::binary_search(added, id)) continue;
-    return NextStep{
-        StepKind::doubt,
-        fmt::format("newcomer {} waits too, and cannot be added after {}: add it first, "
-                    "or stop it",
-                    id.value, added.back().value)};
+    return NextStep{StepKind::doubt, fmt::format("node {} is also waiting to join, and cannot be "
+                                                 "added after {}: add it first, or stop it",
+                                                 id.value, added.back().value)};
   }
   return std::nullopt;
 }
@@ -272,7 +272,7 @@ std::optional<NextStep> wait_for_member(NodeId id, u64 index, const ClusterView&
     return NextStep{StepKind::wait, name + " does not answer. Start it, or remove it"};
   }
   std::string text =
-      fmt::format("{} catches up: entry {} of {}, {} MiB", name, node.number("applied"),
+      fmt::format("{} is catching up: entry {} of {}, {} MiB", name, node.number("applied"),
                   leader.number("commit"), node.number("bytes") >> 20);
   if (!node.text("problem").empty()) text = fmt::format("{} says: {}", name, node.text("problem"));
   return NextStep{StepKind::wait, text, {}, node.number("applied") + node.number("bytes")};
@@ -282,8 +282,8 @@ std::optional<std::string> why_too_weak(NodeId id, const ClusterView& view) {
   const std::string weakness = weakness_of(view.of(id), view.members_but(id));
   if (weakness.empty()) return std::nullopt;
   return fmt::format(
-      "node {} guards less than the members: {}. Restart it with their settings, or admit it with "
-      "--allow-weaker",
+      "node {} has weaker security settings than the members: {}. Restart it with their settings, "
+      "or admit it with --allow-weaker",
       id.value, weakness);
 }
 

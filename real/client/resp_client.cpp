@@ -63,7 +63,7 @@ Result<void> RespClient::log_in(const Access& access, Duration timeout) {
   if (answer->text.starts_with("WRONGPASS") || is_denial(answer->text)) {
     return lasting_failure(answer->text.substr(0, 200));
   }
-  return fail("the server takes no login now");
+  return fail("the server is not accepting logins now");
 }
 
 Result<wire::RespValue> RespClient::call(std::span<const std::string_view> words,

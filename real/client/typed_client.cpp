@@ -41,7 +41,7 @@ real::Address address_of(const std::string& text) {
   const std::size_t colon = text.rfind(':');
   const u16 port = real::parse_int<u16>(text.substr(colon + 1)).value_or(0);
   if (colon == text.npos || colon == 0 || port == 0) {
-    throw std::invalid_argument{"'" + text + "' is no address: HOST:PORT is expected"};
+    throw std::invalid_argument{"'" + text + "' is not an address: HOST:PORT is expected"};
   }
   const bool has_brackets = text.front() == '[' && text[colon - 1] == ']';
   return {.host = has_brackets ? text.substr(1, colon - 2) : text.substr(0, colon), .port = port};

@@ -74,7 +74,7 @@ Wrong wrong_peers(const Config& config) {
 }
 
 Wrong wrong_node_id(const Config& config) {
-  if (config.options.self.nobody()) return "expected a number from 1 on";
+  if (config.options.self.nobody()) return "expected a positive integer";
   if (!config.founders.empty()) return std::nullopt;
   std::string ids;
   for (const auto& member : config.peers) {
@@ -115,7 +115,7 @@ std::vector<Rule> apply_rules(const Config& config) {
       "a time longer than heartbeat_interval (" + print(options.heartbeat_interval) + ")";
   const u64 segment = options.segment_bytes;
   return {
-      {"cluster_id", expect(options.cluster.value != 0, "a number from 1 on")},
+      {"cluster_id", expect(options.cluster.value != 0, "a positive integer")},
       {"peers", wrong_peers(config)},
       {"node_id", wrong_node_id(config)},
       {"log_level", wrong_log_level(config)},
@@ -144,7 +144,7 @@ std::vector<Rule> apply_rules(const Config& config) {
                                   segment <= bitcask::kSegmentBytesMax,
                               "a multiple of 4KiB from 64KiB to 1GiB")},
       {"batch_size", wrong_batch_size(config)},
-      {"connections_max", expect(limits.connections_max > 0, "a number from 1 on")},
+      {"connections_max", expect(limits.connections_max > 0, "a positive integer")},
       {"query_buffer_max",
        expect(limits.query_bytes_max >= kBufferBytesMin, "a size of at least 64KiB")},
       {"reply_backlog_max",
@@ -176,14 +176,15 @@ Result<void> check_rules(const Config& config) {
 /// Names a key that is missing and has no default.
 Result<void> find_missing(const Config& config) {
   if (config.options.cluster.value == 0 && !config.given("cluster_id")) {
-    return fail("cluster_id is missing: what is the number of the cluster, from 1 on?");
+    return fail("cluster_id is missing: set it to the same positive integer on all nodes");
   }
   const bool self = !config.options.self.nobody() || config.given("node_id");
   if (!self) return fail("node_id is missing: which of the peers is this node?");
   if (config.peers.empty() && config.founders.empty()) {
     return fail("peers is missing: which nodes make up the cluster?");
   }
-  if (config.data_dir.empty()) return fail("data_dir is missing: which directory is for the log?");
+  if (config.data_dir.empty())
+    return fail("data_dir is missing: set it to the node's data directory");
   return {};
 }
 
@@ -240,11 +241,11 @@ Result<void> settle_tls(Config& config) {
   if (has_file && !config.given("tls_clients")) config.tls_clients = TlsMode::on;
   if (has_file && !config.given("tls_peers")) config.tls_peers = TlsMode::on;
   if (config.tls_clients == TlsMode::off && config.tls_peers == TlsMode::off) return {};
-  if (files.cert.empty()) return fail("tls_cert is missing: snowflk certs makes a certificate");
+  if (files.cert.empty()) return fail("tls_cert is missing: create one with 'snowflk certs'");
   if (files.key.empty()) return fail("tls_key is missing: which file has the key of tls_cert?");
   const bool verifies = config.tls_peers != TlsMode::off || config.tls_clients == TlsMode::mutual;
   if (verifies && files.ca.empty()) {
-    return fail("tls_ca is missing: which authority has signed the certificates of the others?");
+    return fail("tls_ca is missing: set it to the CA certificate that verifies peers and clients");
   }
   return {};
 }
@@ -268,7 +269,7 @@ Result<void> settle(Config& config) {
   const Address& metrics = config.listen_metrics;
   if (metrics.port != 0 && (metrics == config.listen_clients || metrics == config.listen_peers)) {
     return fail("listen_metrics needs a port of its own, but " + text_of(metrics) +
-                " has another use");
+                " is the client or peer address");
   }
   // The core checks its own options too.
   if (const auto why = node::invalid(config.options)) return fail(*why);

@@ -17,7 +17,7 @@ Result<std::string> read_small_file(const std::string& path) {
   if (file.bad() || (file.gcount() == 0 && !file.eof())) return fail_errno("read " + path);
   text.resize(static_cast<std::size_t>(file.gcount()));
   if (text.size() > kFileBytesMax) {
-    return fail(path + " is larger than 1MiB, so it is no configuration");
+    return fail(path + " is larger than 1MiB, the limit for configuration files");
   }
   return text;
 }

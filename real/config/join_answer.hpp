@@ -16,8 +16,8 @@ struct JoinAnswer {
   /// Fails if another node has this node's id, which can happen while a joining node is down.
   [[nodiscard]] Result<void> check_number(NodeId self, u64 own_directory) const {
     if (directory == 0 || directory == own_directory) return {};
-    return lasting_failure("another node runs with number " + std::to_string(self.value) +
-                           ". A newcomer gets a new number with an empty directory");
+    return lasting_failure("another node is running with id " + std::to_string(self.value) +
+                           ". To get a new id, join with an empty data directory");
   }
 };
 

@@ -66,7 +66,7 @@ Result<void> refuse_foreign(const std::string& path, const std::string& journal)
   }
   if (foreign.empty()) return {};
   return lasting_failure("the directory " + path + " holds '" + foreign.substr(0, 60) +
-                         "', which is no file of a node: bootstrap in a new or empty directory");
+                         "', which is not a snowflk file: bootstrap in a new or empty directory");
 }
 
 /// Reads the beginning of a file. A missing one leaves `into` as it is.
@@ -186,9 +186,9 @@ Result<void> Directory::lock(Duration timeout) {
   }
   if (::faccessat(fd(), kBackupMark, F_OK, 0) == 0) {
     return lasting_failure("the directory " + path_ +
-                           " is a backup, or a restore was cut short: see snowflk restore");
+                           " is a backup, or a restore was interrupted: see snowflk restore");
   }
-  if (errno != ENOENT) return fail_errno("look into the directory " + path_);
+  if (errno != ENOENT) return fail_errno("access the directory " + path_);
   const Failure in_use{"another server uses the directory " + path_};
   // Lock the directory itself too, because the file LOCK may have been removed. Some network file
   // systems cannot lock a directory, so other errors are ignored.
@@ -220,7 +220,7 @@ Result<std::vector<bitcask::FoundFile>> Directory::files() const {
     if (!file) continue;  // Not a store file: LOCK, or something unrelated.
     struct stat status{};
     if (::fstatat(fd(), name.c_str(), &status, 0) != 0) {
-      return fail_errno("look at " + path_of(path_, *file));
+      return fail_errno("stat " + path_of(path_, *file));
     }
     found.push_back({.file = *file, .size = static_cast<u64>(status.st_size)});
   }

@@ -52,7 +52,7 @@ Result<std::unique_ptr<FileDisk>> FileDisk::start(const Directory& directory,
                                                   std::size_t open_max) {
   SNOWFLK_ASSERT(open_max >= kOpenMin);
   Fd ready{::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
-  if (!ready.open()) return fail_errno("make an eventfd");
+  if (!ready.open()) return fail_errno("create an eventfd");
   std::unique_ptr<FileDisk> disk{new FileDisk{directory, std::move(ready), open_max}};
   try {
     disk->operations_thread_ = std::jthread{std::bind_front(&FileDisk::run_operations, disk.get())};

@@ -57,7 +57,7 @@ InlineDriver::InlineDriver(const node::Options& options, Directory directory, co
   wait_until([this] {
     const raft::Raft* raft = node_.raft();
     if (raft != nullptr && !raft->configuration().is_only_voter(node_.options().self)) {
-      throw BitcaskError{"the directory belongs to a cluster, and is no store of its own"};
+      throw BitcaskError{"the directory belongs to a cluster, and is not a standalone store"};
     }
     return raft != nullptr && raft->role() == raft::Role::leader &&
            node_.applied_index() == raft->log().last_index();

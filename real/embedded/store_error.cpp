@@ -16,20 +16,20 @@ struct Rewording {
 // Only prefixes and suffixes are replaced, because a path in between may contain any text.
 constexpr auto kBeginnings = std::to_array<Rewording>({
     {"another server uses ", "another Bitcask or program uses "},
-    {machine::kDiskFullText, "the disk is full: erase keys, or make room"},
+    {machine::kDiskFullText, "the disk is full: erase keys, or free disk space"},
     {machine::kDiskErrorText, "the disk has failed: open the store again"},
     {"MISCONF ", ""},
 });
 constexpr auto kEndings = std::to_array<Rewording>({
-    {"no file of a node: bootstrap in a new or empty directory",
-     "no file of a store: use a new or empty directory"},
+    {"not a snowflk file: bootstrap in a new or empty directory",
+     "not a store file: use a new or empty directory"},
     {", and the node was not told to bootstrap", ""},
     {": this node's votes are lost, so it must not start under its old identity", ""},
     {", and this node's last vote with it, so it must not start under its old identity", ""},
-    {", but this is node 1 of cluster 1", ", and is no store of its own"},
+    {", but this is node 1 of cluster 1", ", and is not a standalone store"},
     {", but this one has the member 1: their majorities need not overlap, and what was "
      "acknowledged could be lost",
-     ", and is no store of its own"},
+     ", and is not a standalone store"},
 });
 
 }  // namespace

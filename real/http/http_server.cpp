@@ -20,14 +20,14 @@ std::expected<HttpRequest, HttpResponse> read_request(int fd, std::span<std::byt
   };
   std::size_t size = 0;
   while (!as_text(buffer.first(size)).contains("\r\n\r\n")) {
-    if (size == buffer.size()) return refuse(431, "A request has at most 8 KiB.\n");
+    if (size == buffer.size()) return refuse(431, "The request exceeds 8 KiB.\n");
     const auto got = receive_some(fd, buffer.subspan(size), end);
-    if (!got) return refuse(408, "The request has not come in time.\n");
+    if (!got) return refuse(408, "The request timed out.\n");
     if (got->empty()) return refuse(400, "The request is incomplete.\n");
     size += got->size();
   }
   auto request = parse_http(as_text(buffer.first(size)));
-  if (!request) return refuse(400, "This is no HTTP request.\n");
+  if (!request) return refuse(400, "Malformed HTTP request.\n");
   return std::move(*request);
 }
 

@@ -36,7 +36,7 @@ int whole_milliseconds(Duration timeout) {
 
 Result<Poller> Poller::make() {
   Fd epoll{::epoll_create1(EPOLL_CLOEXEC)};
-  if (!epoll.open()) return fail_errno("make an epoll set");
+  if (!epoll.open()) return fail_errno("create an epoll instance");
   return Poller{std::move(epoll)};
 }
 

@@ -10,7 +10,7 @@ namespace snowflk::real {
 Result<Resolver> Resolver::start(Poller& poller) {
   auto results = std::make_shared<Results>();
   results->ready = Fd{::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
-  if (!results->ready.open()) return fail_errno("make an eventfd");
+  if (!results->ready.open()) return fail_errno("create an eventfd");
   if (auto added = poller.add(results->ready.get(), {.source = Source::names}); !added) {
     return std::unexpected{added.error()};
   }
@@ -33,7 +33,8 @@ void Resolver::ask(NodeId member, const Address& address) {
       results->add({.member = member, .endpoints = Endpoint::find(address)});
     }}.detach();
   } catch (const std::system_error& error) {
-    const std::string why = "cannot start a thread to find " + address.host + ": " + error.what();
+    const std::string why =
+        "cannot start a thread to resolve " + address.host + ": " + error.what();
     results_->add({.member = member, .endpoints = fail(why)});
   }
 }

@@ -91,7 +91,7 @@ std::expected<Fd, int> Endpoint::listen(bool alone) const {
 
 Result<Fd> Endpoint::dial() const {
   Fd fd{::socket(family_, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)};
-  if (!fd.open()) return fail_errno("make a socket");
+  if (!fd.open()) return fail_errno("create a socket");
   send_at_once(fd.get());
   const auto* address = reinterpret_cast<const sockaddr*>(bytes_.data());
   if (::connect(fd.get(), address, static_cast<socklen_t>(bytes_.size())) != 0 &&

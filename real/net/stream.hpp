@@ -34,7 +34,7 @@ class ByteQueue {
   std::size_t from_ = 0;
 };
 
-inline constexpr std::string_view kDistrustedText = "its certificate's authority has left tls_ca";
+inline constexpr std::string_view kDistrustedText = "its certificate's CA is no longer in tls_ca";
 
 class Stream {
  public:

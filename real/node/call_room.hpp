@@ -20,7 +20,7 @@ class CallRoom {
     std::unique_lock lock{mutex_};
     const auto has_room = [&] { return is_closed_ || held_ < most_; };
     if (is_callback ? held_ / 2 >= most_ : !freed_.wait_for(lock, patience_, has_room)) {
-      throw Unavailable{"BUSY the node holds too many calls (pending_max)"};
+      throw Unavailable{"BUSY the node has too many pending calls (pending_max)"};
     }
     held_ += 1;
   }

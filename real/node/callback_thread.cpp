@@ -77,7 +77,7 @@ void CallbackThread::Shared::run() {
     } catch (const std::exception& error) {
       note_error(error.what());
     } catch (...) {
-      note_error("something that is no std::exception");
+      note_error("an exception not derived from std::exception");
     }
   }
   const std::lock_guard lock{mutex};

@@ -22,7 +22,7 @@ std::string_view hindrance_at(const node::Node& node) {
   if (!node.refusing_reason().empty()) return node.refusing_reason();
   if (node.directories().is_removed()) return machine::kRemovedText;
   if (node.phase() == node::Phase::waiting) {
-    return "CLUSTERDOWN this node waits until its cluster begins, or adds it";
+    return "CLUSTERDOWN this node is waiting for its cluster to bootstrap or to add it";
   }
   if (node.raft() == nullptr) return machine::kLoadingText;
   return node.raft()->leader().nobody() ? machine::kNoLeaderText : "";
@@ -163,7 +163,8 @@ void LocalCalls::expire(const node::Node& node, StepTarget& target, Instant now)
     give_up(std::move(begun), why);
   }
   for (; !queued_.empty() && is_over(queued_.front()); queued_.pop_front()) {
-    const std::string why = hindrance.empty() ? "BUSY earlier submits have not ended" : hindrance;
+    const std::string why =
+        hindrance.empty() ? "BUSY timed out waiting for earlier submits to complete" : hindrance;
     queued_.front().end(std::unexpected{CallError{ErrorKind::refused, why}});
   }
 }

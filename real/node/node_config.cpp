@@ -28,8 +28,8 @@ void check_own_members(const NodeConfig& given) {
           "patience: expected a time from 1ms to 24h");
   require(given.sessions >= 1 && given.sessions <= kSessionsMax,
           "sessions: expected a number from 1 to " + std::to_string(kSessionsMax));
-  require(given.pending_max >= 1, "pending_max: expected a number from 1 on");
-  require(given.backlog_bytes_max >= 1, "backlog_bytes_max: expected a number from 1 on");
+  require(given.pending_max >= 1, "pending_max: expected a positive integer");
+  require(given.backlog_bytes_max >= 1, "backlog_bytes_max: expected a positive integer");
 }
 
 /// The fields of `given` that are also configuration keys, as text. Unset fields are empty.
@@ -82,7 +82,8 @@ std::vector<NodeConfig> local_cluster(std::size_t count, const std::string& dire
 }
 
 NodeConfig local_newcomer(const NodeConfig& member, const std::string& data_dir) {
-  require(!member.listen_clients.empty(), "a newcomer asks a member that has listen_clients");
+  require(!member.listen_clients.empty(),
+          "a node can join only through a member that has listen_clients");
   NodeConfig config = local_node(data_dir);
   config.join = member.listen_clients;
   config.settings = member.settings;
@@ -103,7 +104,7 @@ real::Config real::read_node_config(const NodeConfig& given, const kv::Service& 
   for (const auto& [name, text] : keys_in(given)) {
     if (!text.empty()) require(set_named(config, name, text, "NodeConfig"));
   }
-  require(config.journal.empty(), "journal: only the command serve keeps one, not a Node");
+  require(config.journal.empty(), "journal: supported only by the serve command, not by a Node");
   // The program may change its working directory while the node runs.
   for (std::string* path : {&config.data_dir, &config.users_file, &config.join_password_file,
                             &config.tls.cert, &config.tls.key, &config.tls.ca}) {

@@ -15,8 +15,8 @@ namespace {
 
 constexpr std::string_view kStoppedText = "the node has stopped";
 constexpr std::string_view kBootstrapAdvice =
-    "; a node of a new cluster is started with bootstrap, once. If its cluster runs already, or "
-    "its disk was lost, give it join";
+    "; set bootstrap for the first start of a new cluster. If the cluster already exists, or this "
+    "node's disk was lost, set join";
 
 snowflk::NodeStatus status_for_user(const Server& server, NodeId self) {
   const NodeStatus node = server.status();
@@ -52,7 +52,7 @@ NodeThread::NodeThread(const AnyType& type, const NodeConfig& config,
       patience_(milliseconds(config.patience.count())),
       calls_(config.sessions, patience_),
       wake_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {
-  if (!wake_.open()) throw std::runtime_error{system_failure("make an eventfd").text};
+  if (!wake_.open()) throw std::runtime_error{system_failure("create an eventfd").text};
 }
 
 void NodeThread::close() {
@@ -132,7 +132,7 @@ void NodeThread::run() {
     if (!has_started_) return start_.set_exception(std::current_exception());
     failure = error.what();
   } catch (...) {
-    failure = "a command has thrown something that is no std::exception";
+    failure = "a command has thrown an exception not derived from std::exception";
   }
   if (!has_started_) {
     return start_.set_exception(std::make_exception_ptr(std::runtime_error{failure}));

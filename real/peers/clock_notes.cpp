@@ -23,8 +23,8 @@ i64 present_of(const Report& node) {
 std::string lead_note(WallTime stamp, WallTime wall) {
   if (stamp.value - wall.value <= kAheadMs) return {};
   return fmt::format(
-      "the time of the log is {} s ahead of this node's clock. If that clock is right, EXAT and "
-      "EXPIREAT come early, and keys do not age while no node leads",
+      "the latest log timestamp is {} s ahead of this node's clock. If that clock is right, EXAT "
+      "and EXPIREAT expire keys early, and TTLs do not count down while there is no leader",
       (stamp.value - wall.value) / 1000);
 }
 

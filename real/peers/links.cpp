@@ -58,7 +58,7 @@ void Links::end(Link& link, std::string_view why) {
 }
 
 std::string Links::fault_text(wire::FrameFault fault) {
-  return "it sent bytes that are no frame (" + std::string{name_of(fault)} + ")";
+  return "it sent a malformed frame (" + std::string{name_of(fault)} + ")";
 }
 
 Link* Links::adopt(Fd fd, bool connecting, Instant now) {

@@ -129,7 +129,7 @@ void Links::send(const node::Send& send) {
 // Logs only the first skipped frame of a link: a newer version may send many.
 void Links::refuse_frame(NodeId peer, wire::FrameFault fault) {
   if (wire::ends_stream(fault)) {
-    return refuse(peer, "it sent a wrong frame (" + std::string{name_of(fault)} + ")");
+    return refuse(peer, "it sent an invalid frame (" + std::string{name_of(fault)} + ")");
   }
   frames_passed_over_ += 1;
   Link* link = find_link(peer);

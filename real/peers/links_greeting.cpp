@@ -30,7 +30,7 @@ bool Links::make_room_for_stranger(Instant now) {
   if (greeting == 0) return false;
   links_.erase(std::ranges::find_if(links_, is_greeting));
   refusals_.log(LogLevel::warn, now, "crowded",
-                "the peer port is crowded: a connection without a hello is closed");
+                "too many connections to the peer port: closing one with an incomplete handshake");
   return true;
 }
 
@@ -90,7 +90,7 @@ void Links::on_hello(Link& link, Bytes bytes) {
   const auto& hello = std::get<wire::Hello>(frame->body);
   if (hello.to != self_) return end(link, "its hello is for another node");
   if (hello.members != wire::members_hash(config_.options.voters)) {
-    return end(link, "its configuration has other members");
+    return end(link, "it is configured with different initial members");
   }
   if (link.dialled && link.peer != from) return end(link, "another node answers at its address");
   link.peer = from;
@@ -125,7 +125,7 @@ std::string_view Links::why_unwanted(const Link& link, NodeId from) const {
   const auto peer = std::ranges::find(peers_, from, &Peer::id);
   if (peer != peers_.end() && peer->listed) return {};
   if (count_unlisted() < config_.limits.strangers_max / 2) return {};
-  return "too many nodes that are no members are connected";
+  return "too many non-member nodes are connected";
 }
 
 /// Logs the new link and detects duplicate node ids. A restarted node replaces its link once, but
@@ -139,8 +139,8 @@ void Links::note_new_link(Peer& peer, const Link& link) {
     peer.contested_until = now + kTakeoverWindow;
     if (peer.is_contested(now)) {
       return refusals_.log(LogLevel::error, now, "contested",
-                           fmt::format("two nodes have the number {}, and take the link from each "
-                                       "other: {} and {}. Stop one of them",
+                           fmt::format("two nodes have the id {}, and keep replacing each other's "
+                                       "connection: {} and {}. Stop one of them",
                                        peer.id.value, remote_name(older->stream.fd()), from));
     }
   }

@@ -29,7 +29,7 @@ constexpr std::array kSafeguards{
     Safeguard{"tls_clients", strength_of_tls, "its tls_clients is {}, not {}"},
     Safeguard{"tls_peers", strength_of_tls, "its tls_peers is {}, not {}"},
     Safeguard{"users", [](std::string_view) { return 0; },
-              "it has other users, rights or passwords: see users_file"},
+              "it has different users, rights or passwords: see users_file"},
 };
 
 std::vector<std::string_view> values_of(const Safeguard& guard, std::span<const Report> members) {

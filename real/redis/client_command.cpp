@@ -207,7 +207,7 @@ constexpr std::array<std::string_view, 16> kClientHelp{
     "ID | INFO",
     "    Return the ID, or all properties, of the current connection.",
     "KILL <ip:port> | (ID|ADDR|LADDR|USER|TYPE) <value> ... [SKIPME (YES|NO)]",
-    "    Close the connections that fit.",
+    "    Close the matching connections.",
     "LIST [TYPE normal | ID <id> ...]",
     "    Return information about client connections.",
     "REPLY (ON|OFF|SKIP)",
@@ -215,7 +215,7 @@ constexpr std::array<std::string_view, 16> kClientHelp{
     "SETNAME <name> | SETINFO (LIB-NAME|LIB-VER) <value>",
     "    Name the current connection.",
     "TRACKING (ON OPTIN|OFF)",
-    "    Accepted, for clients that ask as they connect. Nothing is tracked.",
+    "    Accepted for client compatibility. Nothing is tracked.",
     "NO-EVICT (ON|OFF) | NO-TOUCH (ON|OFF)"};
 
 struct Subcommand {

@@ -154,9 +154,9 @@ void Clients::close(u64 id, Instant now) {
   } else if (client.is_stranger()) {
     log_refusal(client, client.ending, now);
   } else {
-    refusals_.log(
-        LogLevel::info, now, client.ending,
-        fmt::format("client {} ({}) is cut off: {}", id, client.session.address, client.ending));
+    refusals_.log(LogLevel::info, now, client.ending,
+                  fmt::format("client {} ({}) is disconnected: {}", id, client.session.address,
+                              client.ending));
   }
   set_memory_use(client, {});
   strangers_.erase({client.stranger_since, id});

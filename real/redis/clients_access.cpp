@@ -32,7 +32,7 @@ void Clients::drop_oldest_stranger(std::string_view why, Instant now) {
   Client& client = clients_.at(id);
   if (client.awaits_verdict) {
     // LOADING is the only error after which redis-py tries the next Sentinel.
-    fail(client, "LOADING too many logins wait for their check");
+    fail(client, "LOADING too many logins are pending");
     send(client, now);
     client.end("its login has waited too long behind others");
   }

@@ -305,7 +305,7 @@ void carry_out(const kv::CommandSpec& spec, Call& call) {
   // A test checks that every connection command in the command table has a handler.
   SNOWFLK_ASSERT(handler != kHandlers.end());
   if (is_too_long(spec, call.args)) {
-    return answer_error(call, "ERR this command has at most " + std::to_string(kOwnWordsMax) +
+    return answer_error(call, "ERR this command accepts at most " + std::to_string(kOwnWordsMax) +
                                   " words and " + std::to_string(kOwnBytesMax) + " bytes");
   }
   handler->carry_out(call);

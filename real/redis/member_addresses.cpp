@@ -13,7 +13,7 @@ std::optional<std::string> wrong_address_in(Bytes command) {
   for (const machine::MemberChange& change : *changes) {
     if (change.verb != MemberVerb::add && change.verb != MemberVerb::address) continue;
     const auto member = parse_addresses(change.member, as_text(change.address));
-    if (!member) return "ERR that is no address: expected host:port or host:port@host:port";
+    if (!member) return "ERR invalid address: expected host:port or host:port@host:port";
     if (!member->address.can_be_dialled()) {
       return "ERR the other members cannot connect to " + text_of(member->address);
     }

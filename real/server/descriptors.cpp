@@ -24,7 +24,7 @@ Result<DescriptorShares> reserve_descriptors(const Config& config) {
   const u64 needed = fixed + FileDisk::kOpenMin + kStrangersMin;
   const u64 wanted = fixed + FileDisk::kOpenMax + limits.strangers_max;
   rlimit limit{};
-  if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return fail_errno("ask for the limit of open files");
+  if (::getrlimit(RLIMIT_NOFILE, &limit) != 0) return fail_errno("get the limit of open files");
   if (limit.rlim_max < needed) {
     return fail(fmt::format(
         "connections_max is {}, for which {} open files are needed; the limit (ulimit -Hn) is {}",

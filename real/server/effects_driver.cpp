@@ -11,7 +11,7 @@ void EffectsDriver::record(std::span<const node::Event> events) {
       [&](const node::FrameRejected& e) { links.refuse_frame(e.from, e.fault); },
       // The peer violated the protocol, or has lost state that it had acknowledged as durable.
       [&](const raft::MessageRefused& e) {
-        links.refuse(e.from, "its message contradicts the protocol (" +
+        links.refuse(e.from, "its message violates the protocol (" +
                                  std::string{name_of(e.contradiction)} + ")");
       },
       [&](const node::SnapshotTaken&) { upkeep.snapshots += 1; },

@@ -113,7 +113,7 @@ node::Halt Server::run() {
   while (!driver_->halted) turn();
   const node::Halt& halt = *driver_->halted;
   const bool failed = halt.kind != node::HaltKind::stopped;
-  log(halt.kind == node::HaltKind::disk_failed ? LogLevel::error : LogLevel::info, "stops: {}",
+  log(halt.kind == node::HaltKind::disk_failed ? LogLevel::error : LogLevel::info, "stopping: {}",
       halt.reason.empty() ? name_of(halt.kind) : std::string_view{halt.reason});
   if (halt.reason.ends_with(node::kJoinAnewAdvice)) {
     const auto marked = directory_->mark_refused();
@@ -148,7 +148,8 @@ void Server::join_once_judged() {
       config_.listen_clients.given() ? clients_->listening_at() : "no port",
       links_->listening_at());
   if (monitor_) log(LogLevel::info, "serves metrics at {}", monitor_->http().listening_at());
-  if (const auto has = secrets_.summary(config_); !has.empty()) log(LogLevel::info, "has {}", has);
+  if (const auto has = secrets_.summary(config_); !has.empty())
+    log(LogLevel::info, "loaded {}", has);
   log_open_ports();
   links_->open();
   if (around_.on_loaded) around_.on_loaded();
@@ -180,7 +181,7 @@ void Server::log_damage() {
 void Server::log_membership() {
   std::string note = membership_note(node_);
   if (note == membership_note_ || driver_->halted) return;
-  log(LogLevel::warn, "{}", note.empty() ? "all members take part" : note);
+  log(LogLevel::warn, "{}", note.empty() ? "all members are participating" : note);
   membership_note_ = std::move(note);
 }
 
@@ -189,7 +190,7 @@ void Server::log_divergence() {
   std::string note = divergence_note(node_);
   if (note == divergence_note_) return;
   if (!note.empty()) log(LogLevel::error, "{}", note);
-  if (note.empty()) log(LogLevel::warn, "the members that have answered have equal states");
+  if (note.empty()) log(LogLevel::warn, "state divergence resolved: all responding members agree");
   divergence_note_ = std::move(note);
 }
 
@@ -338,7 +339,7 @@ Result<void> Server::reload() {
     log(LogLevel::info, "has reloaded {}",
         has.empty() ? "nothing: it has no users and no TLS" : has);
   } else {
-    log(LogLevel::error, "cannot reload: {}. It goes on with {}", read.error().text, has);
+    log(LogLevel::error, "cannot reload: {}. Continuing with {}", read.error().text, has);
   }
   log_open_ports();
   return read;

@@ -64,7 +64,7 @@ void add_node_metrics(MetricsPage& page, const Config& config, const Readings& r
   page.add("snowflk_ready", "Whether /ready answers 200.", read.why_not_ready(now).empty());
   page.add("process_cpu_seconds_total", "Processor time of the process.",
            static_cast<double>(std::clock()) / CLOCKS_PER_SEC);
-  page.add("snowflk_log_lines_dropped_total", "Lines of the log that nobody read in time.",
+  page.add("snowflk_log_lines_dropped_total", "Log lines dropped because the output was blocked.",
            dropped_log_lines());
   long pages = 0;
   std::ifstream{"/proc/self/statm"} >> pages >> pages;
@@ -76,7 +76,7 @@ void add_raft_metrics(MetricsPage& page, const Readings& read) {
   const NodeStatus& node = read.node;
   page.add("snowflk_raft_has_leader", "Whether the node knows a leader.", !node.leader.nobody());
   page.add("snowflk_raft_is_leader", "Whether the node leads.", node.role == raft::Role::leader);
-  page.add("snowflk_raft_leader_changes_total", "Terms whose leader the node has known.",
+  page.add("snowflk_raft_leader_changes_total", "Leader changes seen by this node.",
            node.upkeep.leaders);
   page.add("snowflk_raft_term", "The current term.", node.term.value);
   page.add("snowflk_raft_voters", "Members that vote.", node.voters);
@@ -84,48 +84,48 @@ void add_raft_metrics(MetricsPage& page, const Readings& read) {
   page.add("snowflk_raft_apply_lag_entries", "Committed entries that the node has not applied.",
            entries_between(node.applied_index, node.commit_index));
   page.begin("snowflk_raft_follower_lag_entries",
-             "At the leader: committed entries that a linked member lacks.");
+             "At the leader: committed entries that a connected follower lacks.");
   for (const FollowerStatus& it : node.followers) {
     page.row(member_label(it.id), entries_between(it.match, node.commit_index));
   }
-  page.begin("snowflk_raft_peer_up", "Whether the node has a link to a member.");
+  page.begin("snowflk_raft_peer_up", "Whether the node is connected to a member.");
   for (const auto& [id, is_up] : read.peers) page.row(member_label(id), is_up);
-  page.add("snowflk_raft_proposals_total", "Writes that came to the node's port for clients.",
+  page.add("snowflk_raft_proposals_total", "Writes received on the client port.",
            read.counters.writes);
   page.add("snowflk_raft_proposals_failed_total",
-           "Those that the cluster refused, or whose outcome is unknown.",
+           "Writes that the cluster rejected, or whose outcome is unknown.",
            read.counters.writes_failed);
-  page.add("snowflk_raft_proposals_pending", "Writes in the log that wait for their answer.",
+  page.add("snowflk_raft_proposals_pending", "Proposed writes that have no reply yet.",
            read.proposals_pending);
-  page.add("snowflk_raft_states_differ", "Whether the states of members differ.",
+  page.add("snowflk_raft_states_differ", "Whether the members' state machines have diverged.",
            !node.divergence_note.empty());
 }
 
 void add_client_metrics(MetricsPage& page, const Config& config, const Readings& read) {
   const Counters& counters = read.counters;
-  page.add("snowflk_resp_connections", "Connections of clients.", read.clients);
+  page.add("snowflk_resp_connections", "Open client connections.", read.clients);
   page.add("snowflk_resp_connections_max", "The setting connections_max.",
            config.limits.connections_max);
-  page.add("snowflk_resp_commands_total", "Commands of clients.", counters.commands);
-  page.begin("snowflk_resp_command_duration_seconds",
-             "Time from taking a command to its reply, by kind: read or write.", "histogram");
+  page.add("snowflk_resp_commands_total", "Client commands processed.", counters.commands);
+  page.begin("snowflk_resp_command_duration_seconds", "Command latency, by kind: read or write.",
+             "histogram");
   page.buckets(R"(kind="read")", counters.read_latency);
   page.buckets(R"(kind="write")", counters.write_latency);
   page.add("snowflk_resp_logins_refused_total", "Logins with a wrong name or password.",
            counters.logins_refused);
-  page.add("snowflk_resp_commands_denied_total", "Commands for which the user lacked the right.",
+  page.add("snowflk_resp_commands_denied_total", "Commands denied for insufficient rights.",
            counters.commands_denied);
   page.begin("snowflk_tls_handshakes_refused_total",
              "Connections with failed or missing TLS, by port: clients or peers.");
   page.row(R"(port="clients")", counters.handshakes_refused);
   page.row(R"(port="peers")", read.peer_handshakes_refused);
   page.begin("snowflk_tls_certificate_end_timestamp_seconds",
-             "When the node's certificate or its authority ends.");
+             "When the node's certificate or its CA expires.");
   if (read.certificate_ends != 0) page.row("", read.certificate_ends);
   page.add("snowflk_reload_failed", "Whether the last reload of users and certificates has failed.",
            read.reload_failed);
   page.begin("snowflk_protection_digest",
-             "A number that is equal at members with equal users and modes of TLS.");
+             "A hash of the users and TLS modes, for comparing members.");
   if (!config.listen_clients.given()) return;
   page.row(fmt::format(R"(cluster_id="{}")", config.options.cluster.value), read.protection);
 }
@@ -133,43 +133,45 @@ void add_client_metrics(MetricsPage& page, const Config& config, const Readings&
 void add_storage_metrics(MetricsPage& page, const Config& config, const Readings& read) {
   const NodeStatus& node = read.node;
   page.add("snowflk_bitcask_keys", "Keys in the store.", node.keys);
-  page.add("snowflk_bitcask_expiring_keys", "Keys with a deadline.", node.expiring_keys);
-  page.add("snowflk_bitcask_file_bytes", "Bytes of all files, with the log and the reserve.",
+  page.add("snowflk_bitcask_expiring_keys", "Keys with a TTL.", node.expiring_keys);
+  page.add("snowflk_bitcask_file_bytes", "Size of all files, including the log and reserved space.",
            node.files.bytes);
-  page.add("snowflk_bitcask_live_bytes", "Bytes of the records with the present values.",
+  page.add("snowflk_bitcask_live_bytes", "Bytes of records that hold current values.",
            read.space.live);
   page.add("snowflk_bitcask_dead_bytes", "Bytes that a merge could free.", read.space.dead);
-  page.add("snowflk_bitcask_merges_total", "Merges.", node.upkeep.merges);
+  page.add("snowflk_bitcask_merges_total", "Completed merges (compactions).", node.upkeep.merges);
   page.add("snowflk_bitcask_snapshots_total", "Snapshots that the node has taken.",
            node.upkeep.snapshots);
   page.add("snowflk_bitcask_installs_total", "Snapshots that the node has received.",
            node.upkeep.installs);
   page.add("snowflk_bitcask_repairs_total", "Repairs of damaged data.", node.upkeep.repairs);
-  page.begin("snowflk_disk_fsync_duration_seconds", "Time of one sync of a file.", "histogram");
+  page.begin("snowflk_disk_fsync_duration_seconds", "File sync latency.", "histogram");
   page.buckets("", read.sync_latency);
-  page.add("snowflk_disk_full", "Whether the disk has no room but the reserve.", node.disk_full);
+  page.add("snowflk_disk_full", "Whether the disk is full, apart from reserved space.",
+           node.disk_full);
   struct statvfs disk{};
   if (::statvfs(config.data_dir.c_str(), &disk) != 0) return;
-  page.add("snowflk_disk_free_bytes", "Room on the file system of data_dir.",
+  page.add("snowflk_disk_free_bytes", "Free space on the file system of data_dir.",
            disk.f_bavail * disk.f_frsize);
-  page.add("snowflk_disk_size_bytes", "The size of that file system.",
+  page.add("snowflk_disk_size_bytes", "Size of the file system of data_dir.",
            disk.f_blocks * disk.f_frsize);
 }
 
 }  // namespace
 
 std::string Readings::why_unhealthy(Instant now) const {
-  if (now - taken >= kLoopSilenceMax) return "the node's loop stands still";
+  if (now - taken >= kLoopSilenceMax) return "the node's event loop is stalled";
   return node.repairing ? "" : node.refusing_reason;
 }
 
 std::string Readings::why_not_ready(Instant now) const {
   if (std::string why = why_unhealthy(now); !why.empty()) return why;
-  if (is_stopping) return "the node stops";
+  if (is_stopping) return "the node is shutting down";
   if (node.state() != "running") return fmt::format("the node's state is {}", node.state());
   if (!node.admitted) return "the node is not admitted to its cluster";
   if (node.leader.nobody()) return "the node knows no leader";
-  if (node.installing && node.role != raft::Role::leader) return "the node installs a snapshot";
+  if (node.installing && node.role != raft::Role::leader)
+    return "the node is installing a snapshot";
   return is_caught_up ? "" : "the node has not caught up with the leader's commit index";
 }
 

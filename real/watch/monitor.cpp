@@ -24,7 +24,7 @@ void Monitor::publish(Readings readings, const node::Node& node) {
 
 HttpResponse Monitor::answer(const HttpRequest& request) {
   if (request.method != "GET" && request.method != "HEAD") {
-    return {.status = 405, .body = "This port takes GET and HEAD.\n"};
+    return {.status = 405, .body = "Only GET and HEAD are supported.\n"};
   }
   std::unique_lock lock{mutex_};
   const Readings readings = readings_;
