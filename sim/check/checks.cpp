@@ -18,7 +18,7 @@ bool Checks::waive(const Violation& violation) {
 
 void Checks::keep_violation(Violation&& violation) {
   if (violation_ && !waive(*violation_)) return;
-  // A node that spins lets no time pass, so even a waiver cannot continue the run.
+  // A spinning node stops virtual time from advancing, so the run cannot continue even if waived.
   if (!waive(violation) || violation.property == "spinning_node") violation_ = std::move(violation);
 }
 

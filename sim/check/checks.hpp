@@ -1,9 +1,13 @@
-// All checkers of a run as one value. Each system derives its own set, and the first violation is
-// kept.
+// Base class for the set of checkers that watch a simulated run. Each system under test derives its
+// own set. Only the first violation is kept, so the order of the checkers matters.
 //
-// During the run, observe() looks only at what is new in a step, which is cheap. look() examines
-// the nodes' whole state at fixed points, and finish() also checks the history when the run is
-// over.
+// Checks run at three granularities to keep the simulation fast. observe() runs after every step
+// and inspects only what changed. `look()` scans the nodes' full state at a few fixed points.
+// finish() checks the client history once the run is over.
+//
+// Checkers never modify the world; one that needs to experiment (a probe) works on a copy. Their
+// state is copied along with the run, so a run can be forked at any event. They also record which
+// properties they exercised, so that a vacuous pass is visible (see outcomes.hpp).
 #pragma once
 
 #include <map>
@@ -18,7 +22,7 @@ namespace snowflk::sim {
 class World;
 struct StepRecord;
 
-/// How often nodes have reached each state that they name.
+/// Number of times the nodes reached each named coverage state.
 using StateCounts = std::map<std::string, u64>;
 /// The first message of each kind of warning, by kind.
 using Warnings = std::map<std::string, std::string>;
@@ -28,25 +32,28 @@ class Checks : public Polymorphic {
   explicit Checks(const WorldOptions& options) : scope_(options.scope) {}
   [[nodiscard]] virtual std::unique_ptr<Checks> clone() const = 0;
 
-  /// After each step of a node. Also adopts World::violation(). Returns what the checkers saw.
+  /// Runs the per-step checkers and picks up World::violation(). Call it after every node step.
+  /// Returns the view of the step that the checkers were given.
   StepView observe(const World& world, const StepRecord& record);
+  /// Runs the checkers that scan the nodes' full state.
   virtual void look(const World& /*world*/) {}
-  /// `searches`: also search for a linearization if a log already shows one.
+  /// Checks the client history. If `searches` is set, runs the linearizability search even when the
+  /// committed log already provides a valid order.
   void finish(const World& world, bool searches = true);
-  /// Probes a copy of each node now. Otherwise that happens only at random steps.
+  /// Runs the crash-recovery probes on a copy of each node now, rather than at random steps.
   virtual void probe_nodes(const World& /*world*/) {}
-  /// Saves time in a copy that is a probe itself.
+  /// Disables probes. Saves time when this run is itself a copy made for a probe.
   virtual void stop_probing() {}
 
-  // ---- The fault model. A script or a shrunk schedule may leave it. ----------------------------
+  // ---- Fault model (a script or a shrunk schedule may exceed it) ----------------------------
 
-  /// After each event, also in a run without checks.
+  /// Tracks injected faults. Called after every event, even if checking is disabled.
   virtual void observe_faults(const World& /*world*/, const StepRecord& /*record*/) {}
-  /// A script has moved a clock without an event.
+  /// Called when a script moves a clock, which produces no event.
   virtual void observe_clock_jump(const World& /*world*/) {}
-  /// A note if the run has exceeded a limit that the user's code declares; otherwise empty.
+  /// Describes the user-declared fault limit that the run exceeded. Empty if there is none.
   [[nodiscard]] virtual std::string exceeded_limit() const { return {}; }
-  /// Whether a correct system could also have ended with `found`.
+  /// Returns true if the injected faults could have caused `found` even in a correct system.
   [[nodiscard]] virtual bool exceeds_fault_model(const World& /*world*/,
                                                  const Finding& /*found*/) const {
     return false;
@@ -55,19 +62,20 @@ class Checks : public Polymorphic {
   // ---- Results -------------------------------------------------------------------------------
 
   [[nodiscard]] const std::optional<Violation>& violation() const { return violation_; }
-  /// Whether the search for a linearization has reached its limit without a verdict.
+  /// Returns true if the linearizability search hit its limit before reaching a verdict.
   [[nodiscard]] bool search_was_cut() const;
   [[nodiscard]] CheckedProperties& checked() { return checked_; }
   [[nodiscard]] virtual StateCounts reached() const { return {}; }
   [[nodiscard]] const Warnings& warnings() const { return warnings_; }
-  /// The run must break `property`, so the wrong steps that lead there need not end it.
+  /// Declares that the run is expected to violate `property`, so that the incorrect steps leading
+  /// up to that violation need not stop the run.
   virtual void expect(const std::string& /*property*/) {}
-  /// Whether the violation is waived. If so, it is recorded.
+  /// Returns true if the user waived the violated property, and remembers the first such property.
   bool waive(const Violation& violation);
-  /// The first waived property that did not hold; empty: none.
+  /// The first waived property that was violated, or an empty string.
   [[nodiscard]] const std::string& waived() const { return waived_; }
 
-  /// The copy of the world in which a probe has found a violation with this message.
+  /// The copy of the world in which a probe found a violation, and the violation's message.
   struct FailedCopy {
     std::shared_ptr<const World> world;
     std::string sentence;
@@ -83,7 +91,7 @@ class Checks : public Polymorphic {
 
   /// For behaviour that is suspicious but allowed.
   void warn(const char* kind, const std::string& message) { warnings_.try_emplace(kind, message); }
-  /// Ends the run, unless the property is waived.
+  /// Records a violation, which stops the run unless the property is waived.
   void keep(Finding&& finding) {
     if (finding) keep_violation(*std::move(finding));
   }

@@ -8,32 +8,34 @@ namespace snowflk::sim {
 namespace {
 
 constexpr auto kSkipReasonRows = std::to_array<SkipReasonRow>({
-    {SkipReason::no_case, "Nothing happened that the rule is about."},
-    {SkipReason::no_feature, "The world lacks the feature or the fault that the rule is about."},
+    {SkipReason::no_case, "Nothing in the run exercised the property."},
+    {SkipReason::no_feature, "The world lacks the feature or the fault that the property covers."},
     {SkipReason::ended_early, "Another violation ended the run."},
     {SkipReason::damaged_disk,
      "The simulator had damaged the disk, so the node may lack data or be in a repair."},
     {SkipReason::disk_errors,
-     "An I/O error may have ended a merge or a removal. The next snapshot or start makes up for "
-     "it."},
-    {SkipReason::little_room, "The node was short of disk space, and then keeps less for others."},
+     "An I/O error may have aborted a merge or a file removal. It is retried at the next snapshot "
+     "or restart."},
+    {SkipReason::little_room,
+     "The node was low on disk space, so it retained less log for its peers."},
     {SkipReason::tampered,
-     "The simulator had changed a state in silence, or used an older copy of a directory."},
-    {SkipReason::lost_value, "A single voter had to do without a damaged value."},
-    {SkipReason::older_release, "A node ran a release that does not make this promise."},
-    {SkipReason::beyond_bounds, "The faults were stronger than those that the promise allows."},
-    {SkipReason::no_majority, "Damage left no majority. A certificate proves that."},
+     "The simulator had silently altered a node's state or rolled back its data directory."},
+    {SkipReason::lost_value, "The only voter lost a value to corruption."},
+    {SkipReason::older_release, "A node ran a release that does not give this guarantee."},
+    {SkipReason::beyond_bounds, "The faults exceeded what the guarantee assumes."},
+    {SkipReason::no_majority, "Disk damage provably left the cluster without a majority."},
     {SkipReason::members_missing,
-     "A member stayed in its fault, so the others kept working for it."},
-    {SkipReason::not_at_rest, "The run ended before the cluster was at rest."},
+     "A member had a permanent fault, so the others still had pending work for it."},
+    {SkipReason::not_at_rest, "The run ended before the cluster was quiescent."},
     {SkipReason::other_faults,
-     "Another fault, or a message from before the healing, may have the same effect."},
-    {SkipReason::busy_node, "The node was stopping, bound by a promise, or waiting for its disk."},
-    {SkipReason::too_few_members, "The cluster could spare no member."},
-    {SkipReason::no_answer, "The trial's own request was refused or not answered."},
+     "Another fault, or a message sent before the faults were healed, could have the same effect."},
+    {SkipReason::busy_node,
+     "The node was stopping, bound by a leader lease, or waiting for its disk."},
+    {SkipReason::too_few_members, "The cluster was too small to lose a member."},
+    {SkipReason::no_answer, "The probe's own request was refused or not answered."},
     {SkipReason::waived, "The user has waived the property."},
     {SkipReason::search_limit,
-     "The search reached its limit, so only a log can judge the history."},
+     "The search reached its limit, so the history can only be checked against a log."},
 });
 static_assert(kSkipReasonRows.size() == static_cast<std::size_t>(SkipReason::search_limit) + 1);
 
@@ -84,7 +86,7 @@ OutcomeCounts::Row OutcomeCounts::row(std::size_t index) const {
 
 std::string OutcomeCounts::table() const {
   std::string text =
-      "property                   runs  judged share floor other outcomes than held\n";
+      "property                   runs checked share floor outcomes other than held\n";
   for (std::size_t at = 0; at < counts_.size(); ++at) {
     const Row one = row(at);
     if (one.runs == 0) continue;
@@ -103,7 +105,7 @@ std::string OutcomeCounts::summary() const {
     if (one.runs != 0 && one.judged == 0) silent.push_back(one.property);
   }
   constexpr std::size_t kNamedMax = 3;
-  const std::string text = fmt::format("{} properties were judged", judged);
+  const std::string text = fmt::format("{} properties were checked", judged);
   if (silent.size() > kNamedMax) return fmt::format("{}, and {} were not", text, silent.size());
   return silent.empty() ? text : fmt::format("{}, but not {}", text, fmt::join(silent, ", "));
 }

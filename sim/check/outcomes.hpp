@@ -1,5 +1,6 @@
-// The outcome of each property in a run: held, broken, or not judged for a named reason. Also the
-// sums over many runs.
+// The outcome of each property in a run (held, violated, or skipped for a stated reason), and
+// totals over many runs. The totals reveal properties that pass only because they are never
+// checked.
 #pragma once
 
 #include <array>
@@ -12,10 +13,10 @@
 
 namespace snowflk::sim {
 
-/// "held", "broken" or the name of an excuse, in the order of kCountedProperties.
+/// "held", "broken" or the name of a skip reason, in the order of kCountedProperties.
 using Outcomes = std::array<std::string_view, kCountedProperties.size()>;
 
-/// `broken`: the property that has ended the run, or empty.
+/// `broken` is the property whose violation stopped the run, or empty.
 Outcomes outcomes_of(const CheckedProperties& judged, const WorldOptions& options,
                      std::string_view broken);
 
@@ -31,15 +32,15 @@ class OutcomeCounts {
 
   struct Row {
     std::string_view property;
-    u64 runs = 0;  // of worlds that have its feature
+    u64 runs = 0;  // runs in which the property was applicable
     u64 judged = 0;
-    u64 floor_percent = 0;  // The newest generator's swarm must judge at least so many.
-    std::string excuses{};  // "damaged_disk=12 no_case=3"
+    u64 floor_percent = 0;  // minimum share that a swarm with the newest generator must check
+    std::string excuses{};  // e.g. "damaged_disk=12 no_case=3"
   };
   [[nodiscard]] Row row(std::size_t index) const;
-  /// A line for each property whose feature some world had.
+  /// Formats one line per property that was applicable in at least one run.
   [[nodiscard]] std::string table() const;
-  /// One sentence, which names the properties that were never judged.
+  /// A one-line summary that mentions the properties that were never checked.
   [[nodiscard]] std::string summary() const;
 
  private:

@@ -77,7 +77,7 @@ void Content::extend_to(u64 size) {
   pages_.resize((size_ + kPageBytes - 1) / kPageBytes);
 }
 
-// True: the kernel has written the page back at once, as it may at any time before a sync.
+// Returns true if the page was written back immediately, as the kernel may do before a sync.
 bool Content::write_page(Page& page, u64 at, Bytes bytes, Prng& prng, u32 writeback_ppm) {
   u8 touched = 0;
   const u64 last = (at + bytes.size() - 1) / kSectorBytes;
@@ -97,11 +97,11 @@ bool Content::write_page(Page& page, u64 at, Bytes bytes, Prng& prng, u32 writeb
   return true;
 }
 
-// Makes these sectors of `page` durable, with the bytes of the cache.
+// Copies the given sectors of `page` from the cache to the platter.
 void Content::settle(Page& page, u8 sectors) {
   const u8 left = static_cast<u8>((page.dirty & ~sectors) | page.stale);
   if (left == 0) {
-    page.cache.pack();  // what is durable is seldom written again
+    page.cache.pack();  // durable pages are rarely rewritten
     page.platter = page.cache;
   } else {
     copy_sectors(page.platter, page.cache, sectors);
@@ -163,7 +163,7 @@ std::vector<u64> Content::lose_power(Prng& prng, u32 garbage_ppm) {
   return spoilt;
 }
 
-// The device was writing these sectors when power failed. Returns which of them are garbage now.
+// Garbles a random subset of the `sectors` being written at power loss. Returns that subset.
 u8 Content::spoil(Page& page, u8 sectors, Prng& prng, u32 garbage_ppm) {
   u8 spoilt = 0;
   for (unsigned sector = 0; sector < kSectorsPerPage; ++sector) {
@@ -232,7 +232,7 @@ std::string_view Content::lose_power(std::string_view kept) {
 
 void Content::lose_all() { start_from_platter(); }
 
-// A restarted machine finds only what is on the platter.
+// After a reboot, only the platter's contents remain.
 void Content::start_from_platter() {
   dirty_pages_.clear();
   size_ = durable_size_;
@@ -276,7 +276,8 @@ void Content::corrupt(u64 offset, Bytes bytes) {
 }
 
 void Content::truncate(u64 size) {
-  corrupt(size, std::vector<std::byte>(size_ - size));  // The last page may grow again.
+  // Zero the tail in case the file grows again.
+  corrupt(size, std::vector<std::byte>(size_ - size));
   size_ = size;
   for (u64* end : {&durable_size_, &written_, &synced_, &synced_before_, &settled_}) {
     *end = std::min(*end, size);

@@ -90,12 +90,12 @@ void Disk::schedule_front(Lane lane, Schedule& schedule, u32 incarnation, Virtua
 }
 
 Duration Disk::duration_of(const DiskTask& task) {
-  constexpr i64 kBytesPerNanosecond = 1;  // about what a fast disk takes in
+  constexpr i64 kBytesPerNanosecond = 1;  // 1 GB/s, typical of a fast disk
   switch (task.action) {
     case DiskActionKind::create:
     case DiskActionKind::rename:
     case DiskActionKind::unlink: return geometric(latency_, options_.write_mean);
-    case DiskActionKind::read: break;  // is no task of a lane
+    case DiskActionKind::read: break;  // reads do not use the lanes
     case DiskActionKind::sync:
     case DiskActionKind::sync_directory: return geometric(latency_, options_.sync_mean);
     case DiskActionKind::write: {
@@ -107,9 +107,9 @@ Duration Disk::duration_of(const DiskTask& task) {
   SNOWFLK_ASSERT(false);  // Every action has a duration.
 }
 
-// A short write takes some sectors; the driver hands over the rest in another call. In between, the
-// other lane goes on, and a crash finds only the first part. No sector is ever split: file systems
-// do not do that, and neither does the model of torn writes.
+// Chooses how much of a write the next call transfers. After a short write the driver submits the
+// rest in another call; meanwhile the other lane proceeds, and a crash leaves only the first part.
+// Like a torn write, a short write always ends on a sector boundary.
 void Disk::draw_go(DiskTask& task) {
   if (task.action != DiskActionKind::write) return;
   counters_.largest_write = std::max<u64>(counters_.largest_write, task.bytes.size());
@@ -117,7 +117,7 @@ void Disk::draw_go(DiskTask& task) {
   task.this_time = left;
   if (left == 0) return;
   const u64 into_sector = (task.offset + task.done) % kSectorBytes;
-  const u64 ends_inside = (into_sector + left - 1) / kSectorBytes;  // sector boundaries inside
+  const u64 ends_inside = (into_sector + left - 1) / kSectorBytes;
   if (ends_inside == 0 || !happens(errors_, options_.short_ppm)) return;
   counters_.short_writes += 1;
   task.this_time = (1 + errors_.below(ends_inside)) * kSectorBytes - into_sector;
@@ -137,8 +137,9 @@ std::optional<DiskOpFinished> Disk::finish(Lane lane, Schedule& schedule, u32 in
   SNOWFLK_ASSERT(state.executing);
   SNOWFLK_ASSERT(!state.queue.empty());
   if (stalls(state, schedule.now())) {
-    // The healing may end a lane's stall early, so the operation looks again soon.
-    const VirtualTime soon = std::min(state.stalled_until, schedule.now() + milliseconds(20));
+    // Poll rather than wait out the lane's stall, because healing the faults may end it early.
+    constexpr Duration kLaneStallPoll = milliseconds(20);
+    const VirtualTime soon = std::min(state.stalled_until, schedule.now() + kLaneStallPoll);
     schedule_front(lane, schedule, incarnation, std::max(stalled_until_, soon));
     return std::nullopt;
   }
@@ -181,7 +182,7 @@ void Disk::retire_front(LaneState& lane) {
   lane.ordered = false;
   lane.ordered_error.reset();
   if (DiskTask& task = lane.queue.front(); task.action == DiskActionKind::write) {
-    task.bytes.clear();  // A copy of the world then has nothing to copy.
+    task.bytes.clear();  // keeps copies of the world cheap
     lane.spare.push_back(std::move(task.bytes));
   }
   lane.queue.erase(lane.queue.begin());
@@ -216,7 +217,7 @@ std::optional<DiskError> Disk::create(const DiskTask& task) {
 }
 
 std::optional<DiskError> Disk::write(DiskTask& task) {
-  SNOWFLK_ASSERT(find(task.file) != nullptr);  // the core writes only what it created or found
+  SNOWFLK_ASSERT(find(task.file) != nullptr);  // the core writes only to existing files
   counters_.writes += 1;
   if (happens(errors_, options_.write_error_ppm)) {
     counters_.write_errors += 1;
@@ -233,7 +234,7 @@ void Disk::write_part(DiskTask& task, u64 bytes) {
   Content* content = find(task.file);
   if (content == nullptr || bytes == 0) return;
   const Bytes part = Bytes{task.bytes}.subspan(task.done, bytes);
-  // The core writes past the end only to mend metadata that was cut short.
+  // The core writes past the end of a file only to repair truncated metadata.
   if (task.file.kind == bitcask::FileKind::meta && was_harmed_) {
     content->extend_to(task.offset + task.done + bytes);
   }
@@ -247,7 +248,8 @@ void Disk::write_part(DiskTask& task, u64 bytes) {
 }
 
 std::optional<DiskError> Disk::sync(DiskTask& task) {
-  if (last_inode_ == 0) return std::nullopt;  // A protocol node has no files: its sync is a delay.
+  // Raft-only nodes have no files, so a sync is just a delay.
+  if (last_inode_ == 0) return std::nullopt;
   Content* content = find(task.file);
   SNOWFLK_ASSERT(content != nullptr);
   counters_.syncs += 1;
@@ -277,8 +279,8 @@ std::optional<DiskError> Disk::unlink(const DiskTask& task) {
   return std::nullopt;
 }
 
-// A failed write may have been done in part. A failed sync has dropped the pages that it could not
-// write. A change of names happens as a whole or not at all.
+// Applies the side effects of a failed operation. A write may be partially applied, and a sync
+// marks the unwritten pages clean. Directory changes are atomic, so they have none.
 void Disk::fail(DiskTask& task) {
   if (task.action == DiskActionKind::write) write_partly(task);
   if (task.action != DiskActionKind::sync) return;
@@ -294,7 +296,7 @@ void Disk::write_partly(DiskTask& task) {
 void Disk::execute_partly(DiskTask& task) {
   switch (task.action) {
     case DiskActionKind::write: {
-      // If the disk had no room to create the file anew, it has none to extend the old one.
+      // If re-creating the file failed for lack of space, the old file cannot grow either.
       const Content* content = find(task.file);
       if (content == nullptr || task.offset + task.bytes.size() <= content->size()) {
         write_partly(task);
@@ -358,7 +360,7 @@ void Disk::unnamed(u64 inode) {
   if (found->second.names == 0) inodes_.erase(found);
 }
 
-// An unsynced change of names keeps its file alive: a crash may still make it durable.
+// An unsynced directory change holds a reference to its inode, since it may survive a crash.
 void Disk::change_name(const NameChange& change) {
   if (change.inode != 0) named(change.inode);
   unsynced_names_.push_back(change);
@@ -375,7 +377,7 @@ void Disk::sync_directory(std::size_t changes) {
                         unsynced_names_.begin() + static_cast<std::ptrdiff_t>(changes));
 }
 
-// Copies of a world share contents to save memory. This is the only place that has to know.
+// Copy-on-write: all modifications of file contents must go through here.
 Content& Disk::own(Inode& inode) {
   if (inode.content.use_count() != 1) inode.content = std::make_shared<Content>(*inode.content);
   return *inode.content;

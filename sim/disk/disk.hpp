@@ -1,9 +1,14 @@
-// One node's disk: a directory of files, two lanes of operations, reads, and their faults.
+// A node's simulated disk: one directory of files, with latency, crash semantics and fault
+// injection.
 //
-// Knows what is durable and what a crash leaves. Operations of a lane take effect one after
-// another, each when its time is over. A crash may come between any two, and may leave a part of
-// the one in execution. Names are durable only after SyncDirectory, data only after Sync
-// (sim/disk/content.hpp).
+// Mutating operations are queued on two FIFO lanes, and each takes effect when its simulated
+// latency has elapsed. Reads run independently of the lanes. A crash discards queued operations and
+// may partially apply the one in flight on each lane.
+//
+// The model is deliberately pessimistic, so that a missing fsync shows up as data loss: directory
+// entries are guaranteed durable only after SyncDirectory, and data only after Sync
+// (sim/disk/content.hpp). Every injected corruption is recorded, so checkers can tell whether a
+// node's corruption report is justified. Files are copy-on-write to make copying a world cheap.
 #pragma once
 
 #include <algorithm>
@@ -27,43 +32,43 @@
 
 namespace snowflk::sim {
 
-/// An operation that was issued and is not done. The disk keeps a copy of its bytes.
+/// A queued or in-flight disk operation. It owns a copy of the data to write.
 struct DiskTask {
   u64 sequence = 0;
   DiskActionKind action = DiskActionKind::write;
   bitcask::FileId file;
-  bitcask::FileId to;  // of a rename
-  u64 offset = 0;      // of a write
-  u64 size = 0;        // of a create
+  bitcask::FileId to;  // rename: the new name
+  u64 offset = 0;      // write: the file offset
+  u64 size = 0;        // create: the file size
   std::vector<std::byte> bytes;
-  u64 done = 0;       // of a write: how many of its bytes are in the file
-  u64 this_time = 0;  // of a write: how many more bytes the current call writes
+  u64 done = 0;       // write: bytes written so far
+  u64 this_time = 0;  // write: size of the chunk in flight (less than the rest in a short write)
   EventId cause;
   SNOWFLK_STATE(sequence, action, file, to, offset, size, bytes, done, this_time, cause);
 };
 
 struct DiskCounters {
   u64 bytes_written = 0;
-  u64 largest_write = 0;  // in bytes, of those that were issued
+  u64 largest_write = 0;  // size in bytes of the largest write issued
   u64 writes = 0;
   u64 syncs = 0;
   u64 reads = 0;
   u64 write_errors = 0;
   u64 sync_errors = 0;
-  u64 ordered_errors = 0;  // of all kinds, ordered by a script
+  u64 ordered_errors = 0;  // errors of any kind injected by a script
   u64 read_errors = 0;
   u64 short_writes = 0;
   u64 short_reads = 0;
-  u64 writebacks = 0;  // pages that were on the platter before any sync
+  u64 writebacks = 0;  // pages that became durable without a sync
   u64 no_space = 0;
-  u64 sectors_at_risk = 0;  // dirty sectors that power cuts found
+  u64 sectors_at_risk = 0;  // sectors that were dirty at a power loss
   u64 rotted = 0;
   u64 damaged_ranges = 0;
-  u64 garbage = 0;           // sectors that a power cut left neither old nor new
-  u64 blemishes = 0;         // since the last lift_faults()
-  u64 bad_sector_reads = 0;  // reads that met a bad sector
-  u64 blemished_reads = 0;   // reads that met any blemish
-  u64 lost_files = 0;        // since the last lift_faults()
+  u64 garbage = 0;           // sectors garbled by a power loss
+  u64 blemishes = 0;         // sector faults injected since the last `lift_faults()`
+  u64 bad_sector_reads = 0;  // reads that hit a bad sector
+  u64 blemished_reads = 0;   // reads that hit any sector fault
+  u64 lost_files = 0;        // files lost since the last `lift_faults()`
   u64 wipes = 0;
   u64 lies = 0;     // syncs that reported success and made nothing durable
   u64 choices = 0;  // Disk::choices() at the last power cut with Unsynced::chosen
@@ -77,7 +82,7 @@ class Disk {
  public:
   Disk() = default;
   Disk(u64 seed, NodeId node, const DiskOptions& options);
-  // These are large, so they are compiled only in disk.cpp.
+  // Defined in disk.cpp because the generated code is large.
   Disk(const Disk& other);
   Disk(Disk&& other) noexcept;
   Disk& operator=(const Disk& other);
@@ -86,14 +91,15 @@ class Disk {
 
   // ---- For the node's driver ----------------------------------------------------------------
 
-  /// Takes over `op` and copies its bytes. It comes back as EventKind::disk_done.
+  /// Queues `op` and copies its data. Completion is signalled by an EventKind::disk_done event.
   void issue(const bitcask::DiskOp& op, Schedule& schedule, u32 incarnation, EventId cause);
   void issue(const bitcask::DiskRead& read, Schedule& schedule, u32 incarnation, EventId cause);
-  /// Completes or refuses the task in execution on `lane`, and starts the next one. Returns nothing
-  /// if the task is not done yet; its event then comes again. REQUIRES: a task is in execution.
+  /// Completes or fails the operation in flight on `lane` and starts the next one. If it is stalled
+  /// or only partly written, reschedules its event and returns nullopt.
+  /// REQUIRES: an operation is in flight on `lane`.
   std::optional<DiskOpFinished> finish(bitcask::Lane lane, Schedule& schedule, u32 incarnation);
-  /// Whether finish() would end the task in execution: the disk does not stall, and no part of a
-  /// write is left for another call.
+  /// Returns true if finish() would complete the operation in flight, i.e. the disk is not stalled
+  /// and this is not a short write.
   [[nodiscard]] bool would_finish(bitcask::Lane lane, VirtualTime now) const;
   struct Read {
     bitcask::DiskRead asked;
@@ -102,93 +108,96 @@ class Disk {
   };
   Read finish_read(u64 slot);
   void drop_read(u64 slot) { reads_.give_back(slot); }
-  /// For checks: what a read without faults would return now. Returns how many bytes.
+  /// Reads synchronously and without read faults, for checkers. Returns the number of bytes read.
   u64 peek(bitcask::FileId file, u64 offset, MutableBytes out) const;
   [[nodiscard]] std::vector<std::byte> bytes_at(bitcask::FileId file, u64 offset, u64 length) const;
   [[nodiscard]] std::vector<std::byte> bytes_at(const bitcask::RecordLocation& place) const {
     return bytes_at(bitcask::data_file(place.segment), place.offset, place.length);
   }
   [[nodiscard]] bool has(bitcask::FileId file) const { return names_.contains(file); }
-  /// For checks: whether a power cut may change the sector at `offset`.
+  /// Returns true if a power loss could change the sector at `offset`.
   [[nodiscard]] bool is_unsynced(bitcask::FileId file, u64 offset) const;
 
   // ---- Crashes and starts -------------------------------------------------------------------
 
-  /// Forgets the operations that are not done; a part of the one in execution may have happened. A
-  /// machine crash may lose what was not synced.
+  /// Discards all pending operations; those in flight may be partially applied. A machine crash may
+  /// also lose unsynced data.
   void crash(CrashKind kind, Unsynced unsynced);
-  /// For the next crash: the lanes, as bits, whose held operation counts as in execution. Only with
-  /// DiskOptions::waiting_is_under_way.
+  /// Sets the bitmask of lanes whose held operation the next crash treats as in flight. Has an
+  /// effect only with DiskOptions::waiting_is_under_way.
   void leave_under_way(u8 lanes) { begun_ = lanes; }
   [[nodiscard]] bool is_reading() const { return reads_.in_use() != 0 || !held_reads_.empty(); }
-  /// The lanes, as bits, that had an operation in execution at the last crash.
+  /// Bitmask of the lanes that had an operation in flight at the last crash.
   [[nodiscard]] u8 under_way_at_crash() const { return under_way_at_crash_; }
-  /// How many choices between old and new a power cut has now: one for each unsynced change of a
-  /// name, in order, and then those of each file (Content::choices).
+  /// The number of independent keep-or-lose decisions in a power loss now: one per unsynced
+  /// directory change, in order, followed by those of each file (Content::choices).
   [[nodiscard]] u64 choices() const;
-  /// For the next crash with Unsynced::chosen: the n-th choice is new if `kept` has a '1' there,
-  /// else old.
+  /// Sets the outcome of the next crash with Unsynced::chosen: the n-th change counted by choices()
+  /// survives if kept[n] is '1'.
   void choose(std::string_view kept) { chosen_ = kept; }
   [[nodiscard]] const std::string& chosen() const { return chosen_; }
-  /// The files that a driver finds at start, in the order of FileId.
+  /// Lists the directory in FileId order, as a driver does at startup.
   void list(std::vector<bitcask::FoundFile>& files) const;
 
   // ---- Faults -------------------------------------------------------------------------------
 
   void stall_until(VirtualTime until) { stalled_until_ = until; }
   [[nodiscard]] VirtualTime stalled_until() const { return stalled_until_; }
-  /// No operation of this lane ends before `until`; the other lane and reads go on.
+  /// Delays all completions on `lane` until `until`. Reads and the other lane are unaffected.
   void stall_lane(bitcask::Lane lane, VirtualTime until) { lane_of(lane).stalled_until = until; }
-  /// Reads that are issued before `until` begin only then; both lanes go on.
+  /// Delays the start of new reads until `until`. The lanes are unaffected.
   void stall_reads(VirtualTime until) { reads_stalled_until_ = until; }
   void set_full(bool full) { full_ = full; }
   [[nodiscard]] bool is_full() const { return full_; }
-  /// Flips a drawn bit of a durable byte. Nothing: no byte is durable, or the drawn one is spared.
+  /// Flips a random bit in durable data. Returns nullopt if there is no durable data or the chosen
+  /// file is exempt.
   std::optional<DiskRotted> rot(Prng& prng, bool spares_metadata = false);
-  /// Puts a blemish on a drawn settled page of a segment; with `recent`, on one of the last three.
-  /// Nothing: there is no such page, or a second page would be misdirected without `recent`.
-  /// `only_once`: a stale page is stale for one read only.
+  /// Injects a sector fault into a random settled page of a segment (see Content::settled_pages),
+  /// or into one of the last three if `recent` is set. `only_once` limits a stale page to one read.
+  /// Returns nullopt if there is no such page, or if this would be the disk's second misdirection
+  /// and `recent` is not set.
   std::optional<DiskBlemished> blemish(SectorFaultKind kind, Prng& prng, bool recent = false,
                                        bool only_once = false);
-  /// Makes the last page of the log read as before its write. Nothing: there is no batch.
+  /// Makes the log's last page read as if it had never been written. Returns nullopt if no batch
+  /// has been synced.
   std::optional<DiskBlemished> stale_last();
   [[nodiscard]] bool is_idle_since(VirtualTime since) const;
-  /// Whether this byte is in a segment, after its settled pages.
+  /// Returns true if `file` is a segment and `offset` is beyond Content::settled_pages().
   [[nodiscard]] bool is_unsettled(bitcask::FileId file, u64 offset) const;
-  /// Makes a drawn sector of the metadata unreadable. Nothing: there is no metadata.
+  /// Makes a random metadata sector unreadable. Returns nullopt if there is no metadata.
   std::optional<DiskBlemished> bad_meta_sector(Prng& prng);
-  /// Removes a drawn durable file from the directory. Nothing: there is none, or one is lost
-  /// already. REQUIRES: no process runs on this disk.
+  /// Removes a random durable file. Returns nullopt if there is none, or if a file has already been
+  /// lost. REQUIRES: the node is down.
   std::optional<FileLost> lose_file(Prng& prng);
-  /// The same for a file with the ids of the members' directories.
+  /// Like lose_file(), but picks one of the files that store the members' directory ids.
   std::optional<FileLost> lose_ids(Prng& prng);
-  /// Draws a range of any length in a file of any kind. Nothing: the drawn file is empty.
+  /// Picks a random byte range of a random file to corrupt. Returns nullopt if all files are empty.
   [[nodiscard]] std::optional<RangeDamaged> draw_range(Prng& prng) const;
-  /// Whether the format can tell that damage from a crash, if no other file is damaged later.
-  /// `directory`: the id of the directory, as for recorded_log_end().
+  /// Returns true if recovery can distinguish this corruption from a crash, provided that no other
+  /// file is corrupted later. `directory` is the data directory's id.
   [[nodiscard]] bool is_detectable(const RangeDamaged& range, u64 directory) const;
-  /// The damage is permanent. False: there is no such byte. REQUIRES: as lose_file().
+  /// Permanently corrupts `range`. Returns false if it does not exist. REQUIRES: the node is down.
   bool damage_range(const RangeDamaged& range);
   /// The newest synced record in LOG_END.
   [[nodiscard]] std::optional<bitcask::LogEndRecord> recorded_log_end(u64 directory) const;
-  /// Whether `file` is LOG_END, and nothing else may show that a segment has lost its end.
+  /// Returns true if `file` is LOG_END and may be the only evidence that a segment lost its tail.
   [[nodiscard]] bool is_only_evidence(bitcask::FileId file) const;
-  /// Removes all files, for good. False: there are none. REQUIRES: as lose_file().
+  /// Permanently removes all files. Returns false if there are none. REQUIRES: the node is down.
   bool wipe();
-  /// All files become those of `copy`, an earlier copy of this disk. REQUIRES: as lose_file().
+  /// Restores all files from `copy`, an earlier copy of this disk. REQUIRES: the node is down.
   void roll_back(const Disk& copy);
-  /// Removes all blemishes and brings lost files back; rot and wipes stay. False: there was nothing
-  /// to undo.
+  /// Clears all sector faults and restores lost files. Bit flips and wipes are permanent. Returns
+  /// false if there was nothing to undo.
   bool lift_faults();
-  /// Where the newest metadata lies in both files, if it holds a vote.
+  /// The offset of the newest slot in the two metadata files, if that slot records a vote.
   [[nodiscard]] std::optional<u64> vote_slot() const;
-  /// Whether a read of this incarnation met a blemish.
+  /// Returns true if a read has hit a sector fault since the last crash.
   [[nodiscard]] bool has_misled() const { return has_misled_; }
   /// From now on, syncs report success and make nothing durable.
   void set_lying(bool lies) { lies_ = lies; }
   [[nodiscard]] bool is_lying() const { return lies_; }
   void set_options(const DiskOptions& options) { options_ = options; }
-  /// Later draws come from other streams (Prng::fork).
+  /// Reseeds the random streams so that a forked run diverges from here on (Prng::fork).
   void fork(u64 number) {
     for (Prng* random : {&latency_, &errors_, &crashes_, &writeback_}) random->fork(number);
   }
@@ -196,35 +205,35 @@ class Disk {
 
   // ---- Scripts ------------------------------------------------------------------------------
 
-  /// A held lane starts no operation; finish_held() does them one by one.
+  /// Pauses or resumes `lane`. While it is held, only finish_held() completes its operations.
   void hold(bitcask::Lane lane, bool held, Schedule& schedule, u32 incarnation);
-  /// The first task of a held lane, unless it was in execution when the hold came; null: none.
+  /// The next operation of a held lane. Null if there is none or it is already in flight.
   [[nodiscard]] const DiskTask* waiting(bitcask::Lane lane) const;
-  /// The task that waits is done next, or refused with `error`. REQUIRES: waiting(lane).
+  /// Makes the next event complete waiting(lane), or fail it with `error`. REQUIRES: waiting(lane).
   void finish_held(bitcask::Lane lane, std::optional<bitcask::DiskError> error, Schedule& schedule,
                    u32 incarnation);
   [[nodiscard]] bool is_held() const { return lanes_[0].held || lanes_[1].held; }
-  /// While held, reads are done only by finish_held_read().
+  /// Pauses or resumes reads. While they are held, only finish_held_read() completes them.
   void hold_reads(bool held, Schedule& schedule);
-  /// The next event ends a held read: one of `file` from `offset`, or of any file if none is given.
-  /// `older` is how many older ones are skipped. False: no such read waits.
+  /// Makes the next event complete a held read of `file` at `offset`, or of any file if `file` is
+  /// nullopt, skipping the `older` oldest matches. Returns false if there is no such read.
   bool finish_held_read(std::optional<bitcask::FileId> file, u64 offset, u64 older,
                         Schedule& schedule);
-  /// The operations that are not done, in order. Borrowed until the next non-const call.
+  /// The lane's pending operations, in order. Valid until the next non-const call.
   [[nodiscard]] std::span<const DiskTask> tasks(bitcask::Lane lane) const;
 
-  /// The next operation of this kind is refused with an I/O error.
+  /// Makes the next operation of this kind fail with an I/O error.
   void fail_next(DiskActionKind action) { fail_next_.push_back(action); }
-  /// The next read of `file` from `offset` fails; without a file, the next read of any. If `bytes`
-  /// is not 0, the read does not fail, but returns at most that many bytes.
+  /// Makes the next read of `file` at `offset` fail, or the next read of any file if `file` is
+  /// nullopt. If `bytes` is nonzero, causes a short read of at most that size instead.
   void fail_read(std::optional<bitcask::FileId> file, u64 offset, u64 bytes = 0) {
     fail_reads_.push_back({.file = file, .offset = offset, .bytes = bytes});
   }
-  /// The next read fails, and so do further ones of its place, `times` in all.
+  /// Makes the next read and its retries at the same offset fail, `times` times in total.
   void fail_one_place(u64 times) {
     fail_reads_.push_back({.file = std::nullopt, .offset = 0, .bytes = 0, .times = times});
   }
-  /// Cancels all ordered failures, and the stalls of lanes.
+  /// Cancels all scripted failures and lane stalls.
   void fail_no_more() {
     for (LaneState& lane : lanes_) lane.stalled_until = {};
     fail_next_.clear();
@@ -234,27 +243,28 @@ class Disk {
     if (action == DiskActionKind::read && !fail_reads_.empty()) return true;
     return std::ranges::find(fail_next_, action) != fail_next_.end();
   }
-  /// Flips a bit of the durable byte at `offset`. False: there is no such byte.
+  /// Flips a bit in the durable byte at `offset`. Returns false if the byte does not exist.
   bool rot_at(bitcask::FileId file, u64 offset);
-  /// Makes `sectors` of the page at `offset` bad or stale. Nothing: there is no such page.
+  /// Makes `sectors` of the page at `offset` unreadable or stale. Returns nullopt if the page does
+  /// not exist.
   std::optional<DiskBlemished> blemish_at(SectorFaultKind kind, bitcask::FileId file, u64 offset,
                                           u8 sectors, bool once);
-  /// Misdirects a read or a write of the page at `offset` to another one. Nothing: one of the
-  /// pages does not exist.
+  /// Misdirects reads or the write of the page at `offset` to another page. Returns nullopt if
+  /// either page does not exist.
   std::optional<DiskBlemished> misdirect(SectorFaultKind kind, bitcask::FileId file, u64 offset,
                                          bitcask::FileId other_file, u64 other_offset);
-  /// Repeats on this disk the blemish that `told` describes. False: there is no such page.
+  /// Replays a recorded sector fault on this disk. Returns false if its page does not exist.
   bool blemish_like(const DiskBlemished& told);
   bool lose_file(bitcask::FileId file);
 
-  /// Puts a durable file there. For starting directories.
+  /// Creates a durable file instantly. Used to preload a node's directory.
   void put(bitcask::FileId file, Bytes bytes);
 
   [[nodiscard]] const DiskCounters& counters() const { return counters_; }
-  /// The damage to bytes that are still there, in the order in which it happened. Damage that was
-  /// undone is not among it, except lost files that came back.
+  /// The injected corruption that is still present, oldest first. Lost files stay listed even after
+  /// they have been restored.
   [[nodiscard]] std::vector<DiskDamage> damages() const;
-  /// Whether it was ever damaged, has failed a read, or has lied about a sync.
+  /// Returns true if the disk was ever corrupted, failed a read or silently skipped a sync.
   [[nodiscard]] bool was_harmed() const {
     return was_harmed_ || counters_.read_errors + counters_.lies != 0;
   }
@@ -262,12 +272,12 @@ class Disk {
 
  private:
   struct LaneState {
-    std::vector<DiskTask> queue;                // in order; front: in execution, when `executing`
-    std::vector<std::vector<std::byte>> spare;  // the buffers of writes that are done
+    std::vector<DiskTask> queue;                // FIFO; the front is in flight if `executing`
+    std::vector<std::vector<std::byte>> spare;  // buffers of completed writes, for reuse
     bool executing = false;
     bool held = false;
-    std::optional<bitcask::DiskError> ordered_error;  // with which a script fails the front
-    bool ordered = false;  // by a script: the front ends even while the disk stalls
+    std::optional<bitcask::DiskError> ordered_error;  // scripted error for the front operation
+    bool ordered = false;  // a script is completing the front operation, ignoring stalls
     VirtualTime stalled_until;
     SNOWFLK_STATE(queue, SNOWFLK_NOT_STATE(spare), executing, held, ordered_error, ordered,
                   stalled_until);
@@ -291,10 +301,10 @@ class Disk {
     SNOWFLK_STATE(kind, name, to, inode);
   };
   using Directory = FlatMap<bitcask::FileId, u64>;  // name -> inode
-  /// Shared by copies of a world until one of them writes: most files of a node are sealed.
+  /// A file, copy-on-write between copies of a world. Most of a node's files never change again.
   struct Inode {
     std::shared_ptr<Content> content;
-    u32 names = 0;  // in both directories, unsynced changes and `lost_`; at 0 the inode is deleted
+    u32 names = 0;  // reference count: both directories, unsynced changes and `lost_`
     SNOWFLK_STATE(content, names);
   };
 
@@ -304,14 +314,14 @@ class Disk {
     u64 page = 0;
   };
   struct Damaged {
-    DiskDamage damage;  // its file has the name of that time
-    u64 inode = 0;      // 0: none
+    DiskDamage damage;  // uses the file's name at injection time
+    u64 inode = 0;      // 0 if not tied to an inode
     SNOWFLK_STATE(damage, inode);
   };
   struct FailingRead {
-    std::optional<bitcask::FileId> file;  // nothing: any file
+    std::optional<bitcask::FileId> file;  // nullopt matches any file
     u64 offset = 0;
-    u64 bytes = 0;  // how many it returns at most; 0: it fails
+    u64 bytes = 0;  // size of the short read, or 0 for an error
     u64 times = 1;
     SNOWFLK_STATE(file, offset, bytes, times);
     friend bool operator==(const FailingRead&, const FailingRead&) = default;
@@ -333,7 +343,7 @@ class Disk {
     return !lane.ordered && std::max(stalled_until_, lane.stalled_until) > now;
   }
   bool fails_by_order(DiskActionKind action);
-  /// Removes and returns the failure that a script ordered for this read.
+  /// Consumes and returns the scripted failure for this read, if any.
   std::optional<FailingRead> take_order(const bitcask::DiskRead& read);
   void draw_go(DiskTask& task);
   void write_part(DiskTask& task, u64 bytes);
@@ -356,7 +366,7 @@ class Disk {
   void lose_power(Unsynced unsynced);
   void named(u64 inode);
   void unnamed(u64 inode);
-  /// The content for writing, no longer shared with copies of the world.
+  /// Returns the inode's content for writing, copying it first if it is shared.
   static Content& own(Inode& inode);
   Content* find(bitcask::FileId file);
   [[nodiscard]] std::optional<Place> settled_place(Prng& prng, bool recent) const;
@@ -369,16 +379,16 @@ class Disk {
   LaneState lanes_[bitcask::kLaneCount];
   Slots<Job> reads_;
   bool reads_are_held_ = false;
-  std::vector<HeldRead> held_reads_;  // the oldest first
+  std::vector<HeldRead> held_reads_;  // oldest first
   FlatMap<u64, Inode> inodes_;
-  Directory names_;  // as a running process sees them
+  Directory names_;  // includes unsynced changes
   Directory durable_names_;
   std::vector<NameChange> unsynced_names_;
   u64 last_inode_ = 0;
   NodeId node_;
   VirtualTime stalled_until_;
   VirtualTime reads_stalled_until_;
-  VirtualTime last_finished_;  // when an operation last ended
+  VirtualTime last_finished_;  // time of the last completed operation
   bool full_ = false;
   bool lies_ = false;
   bool has_misled_ = false;
@@ -387,9 +397,9 @@ class Disk {
   SectorFaults sector_faults_;
   std::vector<Lost> lost_;
   std::vector<Damaged> damages_;
-  std::vector<DiskActionKind> fail_next_;  // by a script
-  std::vector<FailingRead> fail_reads_;    // likewise
-  u8 begun_ = kAllLanes;                   // see leave_under_way()
+  std::vector<DiskActionKind> fail_next_;  // scripted operation failures
+  std::vector<FailingRead> fail_reads_;    // scripted read failures
+  u8 begun_ = kAllLanes;                   // see `leave_under_way()`
   u8 under_way_at_crash_ = 0;
   Prng latency_;
   Prng errors_;

@@ -1,4 +1,4 @@
-// What a crash leaves of a simulated disk, and what a driver finds there at start.
+// Crash and power-loss semantics of the simulated disk, and the directory listing at startup.
 #include "sim/disk/disk.hpp"
 
 namespace snowflk::sim {
@@ -21,7 +21,7 @@ void Disk::crash(CrashKind kind, Unsynced unsynced) {
   if (kind == CrashKind::machine) lose_power(unsynced);
 }
 
-// Each unsynced change of a name survives or not, independently of earlier ones.
+// Each unsynced directory change survives or is lost independently of the others.
 void Disk::lose_power(Unsynced unsynced) {
   if (unsynced == Unsynced::chosen) counters_.choices = choices();
   std::string_view chosen = chosen_;
@@ -39,7 +39,7 @@ void Disk::lose_power(Unsynced unsynced) {
   for (const NameChange& change : unsynced_names_) {
     if (is_kept()) apply(change, durable_names_);
   }
-  for (const auto& [name, inode] : durable_names_) named(inode);  // names_ becomes a copy
+  for (const auto& [name, inode] : durable_names_) named(inode);  // for the copy into names_
   for (const auto& [name, inode] : names_) unnamed(inode);
   for (const NameChange& change : unsynced_names_) {
     if (change.inode != 0) unnamed(change.inode);

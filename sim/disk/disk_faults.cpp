@@ -1,10 +1,10 @@
-// What a disk does to bytes that were durable: rot, blemishes, files that are lost.
+// Faults that affect durable data: bit flips, sector faults and lost files.
 //
-// Blemishes that bring wrong bytes hit only settled pages of segments: a later, untouched batch
-// proves that those were durable, so a log can tell the damage from a torn write
-// (docs/build-on/FORMAT.md). The last page may be hit too, but only after the log had the time to
-// write a witness. If a batch without a witness reads as zero, it looks as if it had never been
-// written.
+// Sector faults that return wrong data are injected only into settled pages of segments
+// (Content::settled_pages). A later intact batch proves that those pages were durable, so recovery
+// can distinguish the corruption from a torn write (docs/build-on/FORMAT.md). The last page is
+// eligible only after the node has had time to write a sync marker. Without one, a zeroed batch is
+// indistinguishable from a batch that was never written.
 #include <algorithm>
 
 #include "core/bitcask/format/directory_ids.hpp"
@@ -25,8 +25,8 @@ constexpr DamageKind damage_of(SectorFaultKind kind) {
   return DamageKind::bad_sector;
 }
 
-/// What lift_faults() undoes. A lost file stays on record: when it comes back, the node may have
-/// given it up.
+/// Returns true if `lift_faults()` erases this kind from the damage record. A lost file stays on
+/// record because the node may have acted on the loss before the file was restored.
 constexpr bool can_be_lifted(DamageKind kind) {
   switch (kind) {
     case DamageKind::turned_bit:
@@ -49,7 +49,7 @@ constexpr u64 page_start(u64 offset) { return offset / kPageBytes * kPageBytes; 
 
 }  // namespace
 
-// ---- The record -----------------------------------------------------------------------------
+// ---- Damage record --------------------------------------------------------------------------
 
 void Disk::note_damage(DamageKind kind, bitcask::FileId file, u64 inode, u64 offset, u64 bytes) {
   was_harmed_ = true;
@@ -57,8 +57,8 @@ void Disk::note_damage(DamageKind kind, bitcask::FileId file, u64 inode, u64 off
       {.damage = {.kind = kind, .file = file, .offset = offset, .bytes = bytes}, .inode = inode});
 }
 
-// Reports the present names: a manifest is renamed after it was written. Damage to a removed file
-// is left out.
+// Resolves inodes to their current names, since a manifest is renamed after it is written. Omits
+// damage to deleted files.
 std::vector<DiskDamage> Disk::damages() const {
   std::vector<DiskDamage> found;
   for (const Damaged& damaged : damages_) {
@@ -75,7 +75,7 @@ std::vector<DiskDamage> Disk::damages() const {
   return found;
 }
 
-// ---- Rot ------------------------------------------------------------------------------------
+// ---- Bit flips ------------------------------------------------------------------------------
 
 std::optional<DiskRotted> Disk::rot(Prng& prng, bool spares_metadata) {
   u64 pages = 0;
@@ -110,9 +110,9 @@ bool Disk::rot_at(bitcask::FileId file, u64 offset) {
   return true;
 }
 
-// ---- Blemishes ------------------------------------------------------------------------------
+// ---- Sector faults --------------------------------------------------------------------------
 
-// Evenly over all settled pages of all segments, or over the last of them.
+// Picks uniformly among the settled pages of all segments, or among the last few if `recent`.
 std::optional<Disk::Place> Disk::settled_place(Prng& prng, bool recent) const {
   constexpr u64 kRecentPages = 3;
   const auto pages_of = [&](const Directory::value_type& entry) {
@@ -189,8 +189,8 @@ bool Disk::is_misdirected() const {
          sector_faults_.any(SectorFaultKind::misdirected_write);
 }
 
-// A page of a segment is written once, so it held zeros before. Only a stale read may be limited to
-// one read.
+// A stale page reads as zeros, because segment pages are written only once. `once` is meant for
+// stale reads only.
 std::optional<DiskBlemished> Disk::blemish_at(SectorFaultKind kind, bitcask::FileId file,
                                               u64 offset, u8 sectors, bool once) {
   const auto name = names_.find(file);
@@ -210,8 +210,8 @@ std::optional<DiskBlemished> Disk::blemish_at(SectorFaultKind kind, bitcask::Fil
       .kind = kind, .file = file, .offset = offset, .sectors = sectors, .once = once};
 }
 
-// A misdirected read returns the other page. After a misdirected write, the bytes lie at the other
-// page, and this one reads as before that write.
+// A misdirected read returns the other page. A misdirected write overwrites the other page and
+// leaves this one with its previous contents.
 std::optional<DiskBlemished> Disk::misdirect(SectorFaultKind kind, bitcask::FileId file, u64 offset,
                                              bitcask::FileId other_file, u64 other_offset) {
   const auto name = names_.find(file);
@@ -277,7 +277,7 @@ std::optional<FileLost> Disk::lose_ids(Prng& prng) {
   return FileLost{.file = file};
 }
 
-// The name is gone from both views. The inode stays, so that the file can come back.
+// Removes the name from the cached and durable directories, but keeps the inode for restoring.
 bool Disk::lose_file(bitcask::FileId file) {
   const auto durable = durable_names_.find(file);
   const auto seen = names_.find(file);
@@ -296,7 +296,7 @@ bool Disk::lose_file(bitcask::FileId file) {
 }
 
 bool Disk::wipe() {
-  // The node has a new directory even if the old one was still empty.
+  // Record the wipe even if the disk is empty: the node still gets a new data directory.
   damages_.clear();
   note_damage(DamageKind::wiped, {}, 0, 0, 0);
   if (names_.empty() && durable_names_.empty()) return false;
@@ -321,7 +321,7 @@ void Disk::roll_back(const Disk& copy) {
   note_damage(DamageKind::rolled_back, {}, 0, 0, 0);
 }
 
-// If a new file has taken the name since, the old one is gone for good.
+// A lost file is not restored if a new file has taken its name.
 bool Disk::lift_faults() {
   const bool lifted = counters_.blemishes + counters_.lost_files > 0;
   sector_faults_.clear();

@@ -1,6 +1,6 @@
-// Contiguous ranges of a file that are zeroed, stale or cut off, as after a lost extent, a file
-// system check or an unfinished copy. Unlike a fault of one page, a range can erase a batch
-// together with the later batches that prove it durable.
+// Range faults: a contiguous part of a file is zeroed, stale or truncated, as after a lost extent,
+// an fsck or an incomplete copy. Unlike a single-page fault, this can erase a batch together with
+// the later batches that prove it was durable.
 #include <algorithm>
 #include <bit>
 #include <functional>
@@ -10,7 +10,7 @@
 namespace snowflk::sim {
 
 std::optional<RangeDamaged> Disk::draw_range(Prng& prng) const {
-  // The files that every start reads get most of the ranges.
+  // Favour the files that recovery always reads.
   enum class Target : u8 { last_segment, segment, hint, any };
   const auto target = static_cast<Target>(prng.below(4));
   const auto content_of = [&](bitcask::FileId file) -> const Content& {
@@ -69,13 +69,13 @@ bool Disk::is_only_evidence(bitcask::FileId file) const {
 // This trusts LOG_END to be recent. The checker log_end_recorded verifies that.
 bool Disk::is_detectable(const RangeDamaged& range, u64 directory) const {
   if (range.file.kind != bitcask::FileKind::segment) return !is_only_evidence(range.file);
-  if (range.fault == RangeFault::truncated) return true;  // The header has the size.
+  if (range.fault == RangeFault::truncated) return true;  // The segment header stores the size.
   const auto end = recorded_log_end(directory);
   return end && std::pair{range.file.number, range.offset} <= std::pair{end->segment, end->offset};
 }
 
-// A file that is overwritten in place shows its previous version. Any other one shows what its
-// blocks held before it was created: the preceding file of its kind, or zeros.
+// The stale contents of `file`. For a file overwritten in place, that is its previous version.
+// Otherwise it is what its blocks held before: the preceding file of the same kind, or zeros.
 std::vector<std::byte> Disk::stale_bytes(bitcask::FileId file) const {
   const auto name = names_.find(file);
   const Content& content = *inodes_.at(name->second).content;

@@ -1,4 +1,4 @@
-// Reads of a simulated disk, and what scripts hold or order there.
+// The simulated disk's read path, and manual scheduling of disk operations by scripts.
 #include <algorithm>
 
 #include "core/trace/digest.hpp"
@@ -20,7 +20,8 @@ void Disk::issue(const bitcask::DiskRead& read, Schedule& schedule, u32 incarnat
   }
   Duration length = geometric(latency_, options_.read_mean);
   if (happens(latency_, options_.slow_read_ppm)) {
-    length = length + latency_.between(Duration{0}, milliseconds(400));
+    constexpr Duration kSlowReadDelayMax = milliseconds(400);
+    length = length + latency_.between(Duration{0}, kSlowReadDelayMax);
   }
   schedule.push(
       done(issued, std::max({schedule.now(), stalled_until_, reads_stalled_until_}) + length));
@@ -35,20 +36,21 @@ Pending Disk::done(const HeldRead& read, VirtualTime at) const {
                  .kind = EventKind::read_done};
 }
 
-// A read returns the bytes of the moment when it ends, so it sees every write that was done when it
-// was issued. A short read returns at least one byte: none would mean the end of the file.
+// The data is read at completion time, so it reflects every write completed before the read was
+// issued. A short read returns at least one byte, because zero would mean end of file.
 Disk::Read Disk::finish_read(u64 slot) {
   Job& job = reads_[slot];
   Read read{.asked = job.asked, .bytes = std::unexpected(DiskError::io)};
   counters_.reads += 1;
-  const auto name = names_.find(job.asked.file);  // find() would copy a file that worlds share.
+  const auto name = names_.find(job.asked.file);  // find() would trigger a copy-on-write.
   const Content* content = name == names_.end() ? nullptr : inodes_.at(name->second).content.get();
   const auto order = take_order(job.asked);
   if (order && order->bytes == 0) {
     counters_.ordered_errors += 1;
     was_harmed_ = true;
   } else if (content == nullptr || happens(errors_, options_.read_error_ppm)) {
-    if (content != nullptr) counters_.read_errors += 1;  // A file that was removed is no fault.
+    // Reading a deleted file is not a disk fault.
+    if (content != nullptr) counters_.read_errors += 1;
   } else {
     job.bytes.clear();
     content->append_to(job.bytes, job.asked.offset, job.asked.length);

@@ -1,6 +1,4 @@
-// Where the newest vote of a disk lies, in both copies of the metadata.
-//
-// Blemishes are ignored: the bytes are read as they lie there.
+// Locates the newest vote in the two metadata files, bypassing any injected sector faults.
 #include "core/bitcask/format/meta.hpp"
 #include "sim/disk/disk.hpp"
 

@@ -12,7 +12,7 @@ namespace {
 
 constexpr u64 kWordBytes = sizeof(u64);
 constexpr unsigned kWordsPerSector = kSectorBytes / kWordBytes;
-static_assert(kWordsPerSector == 64);  // so that a sector's map is one number
+static_assert(kWordsPerSector == 64);  // so that a sector's bitmap fits in a u64
 
 u64 words_of(const std::byte* sector) {
   u64 map = 0;
@@ -28,7 +28,7 @@ bool blank(const std::byte* sector) {
   return std::memcmp(sector, kZeros.data(), kSectorBytes) == 0;
 }
 
-/// Copies the stored words of a sector from `row` to their places. Returns where they end in `row`.
+/// Expands the packed words at `row` into `sector`. Returns a pointer past the words consumed.
 const std::byte* put_words(u64 map, const std::byte* row, std::byte* sector) {
   if (map == UINT64_MAX) {
     std::memcpy(sector, row, kSectorBytes);
@@ -117,7 +117,7 @@ u64 PageBytes::hash(u64 key) const {
   return hash64(bytes, key);
 }
 
-// Pages share bytes to save memory. This is the only place that has to know.
+// Copy-on-write: all modifications of a page must go through here.
 std::byte* PageBytes::open() {
   const bool is_open = words_ != nullptr && words_.use_count() == 1 && map().all();
   if (!is_open) {
@@ -126,7 +126,7 @@ std::byte* PageBytes::open() {
     read(0, MutableBytes{opened.get() + sizeof(Map), kPageBytes});
     words_ = opened;
   }
-  return const_cast<std::byte*>(words_.get()) + sizeof(Map);  // made above, and ours alone
+  return const_cast<std::byte*>(words_.get()) + sizeof(Map);  // safe: the buffer is not shared
 }
 
 void PageBytes::pack() {

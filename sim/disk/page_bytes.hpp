@@ -1,8 +1,8 @@
-// The bytes of one page of a simulated disk. Zero words take no memory: a batch begins on a new
-// page and seldom fills its last one, so most of a log is zero.
+// One page of a simulated disk, stored sparsely. Each batch starts on a new page and rarely fills
+// its last one, so most of a log is zeros.
 //
-// Copies share the bytes until one of them is written. A page is either packed (the words that are
-// not zero, and a map of them) or open for writing (all words). Both read the same.
+// Pages are copy-on-write. A page is either packed (a bitmap plus the nonzero 8-byte words) or open
+// for writing (all words stored). Reads behave the same in both forms.
 #pragma once
 
 #include <cstddef>
@@ -20,23 +20,23 @@ static_assert(kSectorBytes * kSectorsPerPage == kPageBytes);
 
 class PageBytes {
  public:
-  /// Never written: reads as zero.
+  /// Creates a never-written page, which reads as zeros.
   PageBytes() = default;
-  /// Packed. REQUIRES: bytes.size() == kPageBytes.
+  /// Creates a packed page. REQUIRES: bytes.size() == kPageBytes.
   explicit PageBytes(Bytes bytes);
 
   [[nodiscard]] bool never_written() const { return words_ == nullptr; }
-  /// Whether both still share their bytes. Two pages with equal bytes may not.
+  /// Returns true if both pages use the same buffer. Equal contents do not imply this.
   [[nodiscard]] bool shares(const PageBytes& other) const { return words_ == other.words_; }
 
   /// Copies the bytes from `at` on into `out`. REQUIRES: at + out.size() <= kPageBytes.
   void read(u64 at, MutableBytes out) const;
-  /// Like read(). REQUIRES: `out` is all zero.
+  /// Like read(), but skips zero words. REQUIRES: `out` is zero-filled.
   void unpack(u64 at, MutableBytes out) const;
-  /// Prefetches the page. A restart reads many pages that are in no cache; waiting for the first
-  /// bytes of each was half of its time.
+  /// Prefetches the page into the CPU cache. A simulated restart reads many cold pages and would
+  /// otherwise spend about half its time on cache misses.
   void prefetch() const { __builtin_prefetch(words_.get()); }
-  /// All bytes, open for writing and shared with no copy. Valid until the next call.
+  /// Unpacks and unshares the page and returns its bytes for writing. Valid until the next call.
   std::byte* open();
   /// A keyed hash of all bytes; it does not depend on whether the page is packed.
   [[nodiscard]] u64 hash(u64 key) const;
@@ -44,14 +44,14 @@ class PageBytes {
   void pack();
 
  private:
-  /// For each sector, a bit for each of its words that is stored.
+  /// A bitmap of the stored words, one u64 per sector.
   struct Map {
     u64 of_sector[kSectorsPerPage] = {};
     [[nodiscard]] bool all() const;
   };
   [[nodiscard]] Map map() const;
 
-  // The map, then the words that it names, in order.
+  // The bitmap, followed by the stored words in order.
   std::shared_ptr<const std::byte[]> words_;
 };
 

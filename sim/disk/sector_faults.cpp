@@ -5,8 +5,8 @@
 namespace snowflk::sim {
 namespace {
 
-/// Calls visit(sector, from, to) for each sector of `blemish` that the bytes from `offset` to `end`
-/// touch; `from` and `to` are clipped to those bytes.
+/// Calls visit(sector, from, to) for each faulty sector that overlaps [offset, end), where [from,
+/// to) is the overlap.
 template <class Visit>
 void for_each_met(const SectorFault& blemish, u64 offset, u64 end, Visit visit) {
   for (unsigned sector = 0; sector < kSectorsPerPage; ++sector) {

@@ -1,8 +1,7 @@
-// Places of a disk where a read fails, or returns other bytes than were durably written there.
+// Sector faults: locations where a read fails or returns data other than what was written.
 //
-// A blemish stands for a sector that cannot be read, or for a read or a write that went to the
-// wrong place. It covers the bytes and does not change them: once it is lifted or written over, no
-// trace is left.
+// They model bad sectors, stale reads, and misdirected reads and writes. A fault is an overlay that
+// leaves the underlying data intact, so it disappears once it is cleared or overwritten.
 #pragma once
 
 #include <vector>
@@ -18,8 +17,8 @@ struct SectorFault {
   SectorFaultKind kind = SectorFaultKind::bad_sector;
   u64 inode = 0;
   u64 page = 0;
-  u8 sectors = 0xff;  // of that page, a bit each
-  bool once = false;  // gone after the first read that touches it
+  u8 sectors = 0xff;  // bitmask of the page's affected sectors
+  bool once = false;  // cleared by the first read that hits it
   PageBytes shows;    // what a read returns instead; unused for a bad sector
   SNOWFLK_STATE(kind, inode, page, sectors, once, shows);
 };
@@ -31,12 +30,12 @@ class SectorFaults {
   [[nodiscard]] bool any(SectorFaultKind kind) const;
   void add(SectorFault blemish) { all_.push_back(std::move(blemish)); }
   struct Shown {
-    bool met = false;      // the read touched a blemish
-    bool readable = true;  // else an I/O error
+    bool met = false;      // the read overlapped a sector fault
+    bool readable = true;  // false if the read fails with an I/O error
   };
-  /// `out` holds the bytes at `offset`. Changes them to what a read returns.
+  /// Applies the faults to `out`, which holds the intact data read from `offset`.
   Shown show(u64 inode, u64 offset, MutableBytes out);
-  /// A write of these bytes removes the blemishes of all sectors that it touches.
+  /// Clears the faults of every sector that this write touches.
   void written(u64 inode, u64 offset, u64 size);
   void clear() { all_.clear(); }
 

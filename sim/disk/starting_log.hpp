@@ -1,5 +1,5 @@
-// The directory of a node that has a past: a log, a term and a vote, as its own store would have
-// left them.
+// Preloads a node's data directory with a log, term and vote in the store's on-disk format, so that
+// a scenario can start from a given Raft state.
 #pragma once
 
 #include "sim/base/options.hpp"
@@ -7,10 +7,10 @@
 
 namespace snowflk::sim {
 
-/// The command of that entry of a starting log: a SET of "x" to its index.
+/// The payload of entry `index` in a preloaded log: SET x <index>.
 std::vector<std::byte> starting_command(LogIndex index);
 
-/// Puts the files on `disk`, durable. REQUIRES: !invalid(options).
+/// Writes the files for `start` durably to `disk`. REQUIRES: !invalid(options).
 void put_files(NodeId node, const StartingLog& start, const WorldOptions& options, Disk& disk);
 
 }  // namespace snowflk::sim

@@ -1,4 +1,5 @@
-// Which links are cut. Faults overlap: a link opens only when the last cut on it has ended.
+// The active network partitions. They may overlap: a link reopens only when its last cut is
+// removed.
 #pragma once
 
 #include <algorithm>
@@ -13,27 +14,27 @@
 
 namespace snowflk::sim {
 
-/// The set of one node: bit id - 1.
+/// A node bitmask (bit id - 1) that contains only `node`.
 constexpr u32 set_of(NodeId node) { return 1U << (node.value - 1); }
 
-/// Messages from the nodes of one set to those of the other are lost, or wait. Bit: id - 1.
+/// Drops or holds back messages from the nodes in bitmask `from` to those in bitmask `to`.
 struct Cut {
   u32 from = 0;
   u32 to = 0;
   bool both_ways = false;
   LinkState state = LinkState::drop;
-  std::optional<wire::FrameKind> only = {};  // datagrams of this kind are lost, all others pass
+  std::optional<wire::FrameKind> only = {};  // if set, drop only datagrams of this kind
   SNOWFLK_STATE(from, to, both_ways, state, only);
 };
 
 class Cuts {
  public:
-  /// Returns a number for remove().
+  /// Adds a cut and returns a handle for remove().
   u64 add(const Cut& cut) {
     cuts_.push_back({++last_, cut});
     return last_;
   }
-  /// Adds all of them under one number.
+  /// Adds several cuts that share one handle.
   u64 add(std::span<const Cut> cuts) {
     last_ += 1;
     for (const Cut& cut : cuts) cuts_.push_back({last_, cut});
@@ -42,7 +43,7 @@ class Cuts {
   void remove(u64 number) {
     std::erase_if(cuts_, [&](const Numbered& cut) { return cut.number == number; });
   }
-  /// Opens one direction of one link, whatever cut it. All other links stay as they are.
+  /// Reopens one direction of one link, overriding every cut. Other links are unaffected.
   void open(NodeId from, NodeId to) {
     std::vector<Numbered> split;
     for (const Numbered& numbered : cuts_) {
@@ -66,7 +67,7 @@ class Cuts {
   void clear() { cuts_.clear(); }
   [[nodiscard]] bool empty() const { return cuts_.empty(); }
 
-  /// The state of the link under all cuts: a drop is stronger than a jam.
+  /// The combined effect of all cuts on a link. `drop` takes precedence over `jam`.
   [[nodiscard]] LinkState state(NodeId from, NodeId to) const {
     LinkState state = LinkState::open;
     for (const Numbered& numbered : cuts_) {
@@ -78,7 +79,7 @@ class Cuts {
     return state;
   }
 
-  /// The link loses datagrams of this kind, whatever its state.
+  /// Returns true if a cut on this link drops this particular kind of frame (Cut::only).
   [[nodiscard]] bool loses(NodeId from, NodeId to, Bytes frame) const {
     return std::ranges::any_of(cuts_, [&](const Numbered& numbered) {
       const Cut& cut = numbered.cut;

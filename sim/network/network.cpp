@@ -11,7 +11,7 @@ constexpr u32 kCopiesMax = 3;
 constexpr i64 kTailFactor = 100;
 constexpr Duration kBacklogMax = milliseconds(500);
 
-/// Whether the frame is an answer. A late one may reach a node that has asked again since.
+/// Returns true for a reply. A delayed reply may be mistaken for the reply to a newer request.
 bool is_answer(Bytes frame) { return frame_name(frame).ends_with("_reply"); }
 
 }  // namespace
@@ -19,8 +19,8 @@ bool is_answer(Bytes frame) { return frame_name(frame).ends_with("_reply"); }
 Network::Network(u64 seed, u32 nodes, const NetworkOptions& options)
     : options_(options), nodes_(nodes), links_(u64{nodes} * nodes) {
   for (u64 pair = 0; pair < links_.size(); ++pair) {
-    // Keyed by the ids, not by the index, so that the link between two nodes draws the same in a
-    // larger cluster.
+    // Keyed by the two node ids (6 bits each) rather than the index, so that a link's random
+    // choices do not depend on the cluster size.
     const u64 who = (pair / nodes + 1) * 64 + (pair % nodes + 1);
     Link& link = links_[pair];
     link.loss = stream_of(seed, who, Stream::loss);
@@ -93,7 +93,7 @@ SendNote Network::send(NodeId from, NodeId to, Bytes frame, Schedule& schedule, 
   return note;
 }
 
-// The late copy is in no queue. It may arrive after elections and restarts.
+// A delayed duplicate bypasses the link's queue. It may arrive after elections and restarts.
 void Network::send_late(u64 slot, VirtualTime departure, Duration delay, Schedule& schedule) {
   schedule.push(Pending{.at = departure + options_.delay_min + delay,
                         .cause = messages_[slot].cause,
@@ -119,7 +119,7 @@ void Network::send_exactly(NodeId from, NodeId to, Bytes frame, Schedule& schedu
                               .kind = EventKind::datagram});
 }
 
-// False: the queue was full, and the new datagram was the one drawn to be dropped.
+// Drops a datagram if the queue is full. Returns false if the new one is the one to drop.
 bool Network::make_room(Link& link) {
   if (options_.queue_max == 0) return true;
   if (link.under_way.size() < options_.queue_max) return true;
@@ -132,8 +132,8 @@ bool Network::make_room(Link& link) {
   return true;
 }
 
-// How long until the last byte is on the wire, after all earlier datagrams. Nothing: the earlier
-// ones take too long, and the link drops this one.
+// Returns the queueing plus transmission time for `bytes`, or nullopt if the backlog exceeds
+// kBacklogMax and the datagram must be dropped.
 std::optional<Duration> Network::transmission(Link& link, VirtualTime now, u64 bytes) const {
   if (options_.bytes_per_second == 0) return Duration{0};
   if (link.busy_until - now > kBacklogMax) return std::nullopt;

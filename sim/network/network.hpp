@@ -1,8 +1,9 @@
-// Datagrams between nodes. Each ordered pair of nodes is a link with its own random streams.
+// The simulated datagram network. Each ordered pair of nodes is a link. Every link has a separate
+// random stream per kind of fault, so extra traffic on one link does not change another's faults.
 //
-// Loss, copies, delay, bandwidth and the bound of the queue are decided when a datagram is sent.
-// Whether the link is open, drops or jams is decided when it arrives. A datagram reaches whichever
-// incarnation of the node runs then.
+// Loss, duplication, delay, bandwidth and queue limits are applied when a datagram is sent.
+// Partitions are applied when it arrives. A datagram is delivered even if its receiver has
+// restarted in the meantime.
 #pragma once
 
 #include <optional>
@@ -21,28 +22,28 @@
 namespace snowflk::sim {
 
 SNOWFLK_ENUM(LinkState, open,
-             drop,  // what arrives is gone
-             jam    // what arrives waits for the link to open
+             drop,  // arriving messages are dropped
+             jam    // arriving messages are held until the link reopens
 );
 
-/// In which order a jam releases the messages that it held.
+/// The order in which a jammed link delivers its held messages when it reopens.
 enum class ReleaseOrder : u8 { drawn, kept, reversed };
 
-/// A frame on its way.
+/// A frame in flight.
 struct Message {
   NodeId from;
   NodeId to;
   node::Channel channel = node::Channel::datagram;
-  u64 epoch = 0;                             // of a stream
+  u64 epoch = 0;                             // connection epoch, for stream messages
   EventId cause;                             // the step that sent it
-  bool lost = false;                         // a full queue or a script took it under way
+  bool lost = false;                         // dropped in flight by a full queue or a script
   bool damaged = false;                      // a bit is flipped
-  Impossible impossible = Impossible::none;  // arrives in its place
+  Impossible impossible = Impossible::none;  // protocol-violating message to substitute
   std::vector<std::byte> bytes;
   SNOWFLK_STATE(from, to, channel, epoch, cause, lost, damaged, impossible, bytes);
 };
 
-/// Stands for the bytes of a frame in the digest of a run.
+/// The hash that represents a frame in the run's digest. The key is "frame" in ASCII.
 inline u64 frame_hash(Bytes frame) { return hash64(frame, 0x6672616d65); }
 
 struct NetworkCounters {
@@ -50,8 +51,8 @@ struct NetworkCounters {
   u64 delivered = 0;
   u64 lost = 0;
   u64 duplicated = 0;
-  u64 late = 0;          // that took 100 times as long (tail_ppm)
-  u64 free_to_pass = 0;  // that need not keep the order of sending
+  u64 late = 0;          // datagrams with 100 times the usual delay (tail_ppm)
+  u64 free_to_pass = 0;  // datagrams that were allowed to be reordered
   u64 queue_drops = 0;
   u64 bandwidth_drops = 0;
   u64 cut = 0;
@@ -64,10 +65,11 @@ struct NetworkCounters {
                 cut, jammed, damaged, stragglers, late_answers, impossible);
 };
 
-/// What happens to a frame on its way.
+/// Corruption to apply to a frame in flight.
 struct Spoiling {
-  std::optional<u64> flipped;                // this bit, modulo the number of bits
-  Impossible impossible = Impossible::none;  // such a message arrives in its place, if it can
+  std::optional<u64> flipped;  // bit to flip, modulo the frame's length in bits
+  // protocol-violating message to substitute, if applicable
+  Impossible impossible = Impossible::none;
 };
 
 class Network {
@@ -75,35 +77,37 @@ class Network {
   Network() = default;
   Network(u64 seed, u32 nodes, const NetworkOptions& options);
 
-  /// Copies `frame`. Each copy that is not lost comes back as EventKind::datagram with a slot.
-  /// REQUIRES: from != to, both of the cluster.
+  /// Sends a copy of `frame`, subject to random faults. Each delivery is scheduled as an
+  /// EventKind::datagram event that carries a message slot.
+  /// REQUIRES: `from` and `to` are distinct nodes of the cluster.
   SendNote send(NodeId from, NodeId to, Bytes frame, Schedule& schedule, EventId cause);
-  /// One copy of `frame` arrives next, without loss and delay.
+  /// Schedules exactly one delivery of `frame` as the next event, bypassing random faults.
   void send_exactly(NodeId from, NodeId to, Bytes frame, Schedule& schedule, EventId cause,
                     const Spoiling& spoiling = {});
-  /// The datagram in `slot` arrives. Null: it is lost, or a jam holds it. Otherwise it is borrowed
-  /// until the caller calls release(slot).
+  /// Handles the arrival of the datagram in `slot`. Returns null if it is dropped or held back.
+  /// Otherwise the result is valid until the caller calls release(slot).
   Message* arrive(u64 slot);
   void release(u64 slot) { messages_.give_back(slot); }
-  /// An impossible message came in place of one that arrived.
+  /// Counts a delivery that was replaced with a protocol-violating message.
   void count_impossible() { counters_.impossible += 1; }
   [[nodiscard]] const Message& message(u64 slot) const { return messages_[slot]; }
   [[nodiscard]] const Slots<Message>& messages() const { return messages_; }
-  /// The datagram in `slot` will not arrive.
+  /// Drops the in-flight datagram in `slot`.
   void lose(u64 slot) { messages_[slot].lost = true; }
 
   [[nodiscard]] LinkState link(NodeId from, NodeId to) const { return at(from, to).state; }
-  /// When a narrow link will have sent all that it has taken.
+  /// The time at which a bandwidth-limited link will have drained its backlog.
   [[nodiscard]] VirtualTime busy_until(NodeId from, NodeId to) const {
     return at(from, to).busy_until;
   }
-  /// How many datagrams a jam holds on this link.
+  /// The number of datagrams held back on this link (LinkState::jam).
   [[nodiscard]] u64 held(NodeId from, NodeId to) const { return at(from, to).held.size(); }
-  /// When a jammed link opens, what it held arrives in this order; drawn: as sent, or shuffled.
+  /// Sets a link's state. A reopened link delivers its held datagrams in `order`;
+  /// ReleaseOrder::drawn shuffles them with probability 1/2.
   void set_link(NodeId from, NodeId to, LinkState state, Schedule& schedule,
                 ReleaseOrder order = ReleaseOrder::drawn);
 
-  /// Later draws come from other streams (Prng::fork).
+  /// Reseeds the random streams so that a forked run diverges from here on (Prng::fork).
   void fork(u64 number);
   void set_options(const NetworkOptions& options) { options_ = options; }
   [[nodiscard]] const NetworkOptions& options() const { return options_; }
@@ -112,10 +116,10 @@ class Network {
  private:
   struct Link {
     LinkState state = LinkState::open;
-    VirtualTime busy_until;      // by bandwidth
-    VirtualTime last_arrival;    // of those that keep their order
-    std::vector<u64> under_way;  // slots, oldest first; only where the queue is bounded
-    std::vector<u64> held;       // slots that arrived at a jam, in order
+    VirtualTime busy_until;      // when the bandwidth backlog drains
+    VirtualTime last_arrival;    // of the last in-order datagram
+    std::vector<u64> under_way;  // in-flight slots, oldest first; tracked only for a bounded queue
+    std::vector<u64> held;       // slots held back by LinkState::jam, in arrival order
     Prng loss, duplicate, reorder, delay, queue, flip, shuffle, straggler, late_answer, impossible;
     SNOWFLK_STATE(state, busy_until, last_arrival, under_way, held, loss, duplicate, reorder, delay,
                   queue, flip, shuffle, straggler, late_answer, impossible);
@@ -135,7 +139,7 @@ class Network {
 
   NetworkOptions options_;
   u32 nodes_ = 0;
-  std::vector<Link> links_;  // by (from - 1) * nodes + (to - 1)
+  std::vector<Link> links_;  // indexed by (from - 1) * nodes + (to - 1)
   Slots<Message> messages_;
   NetworkCounters counters_;
   SNOWFLK_STATE(options_, nodes_, links_, messages_, counters_);

@@ -1,4 +1,4 @@
-// Which links are cut to give the network a shape: a bridge, a ring, a node with one friend.
+// Partial partition topologies: a bridge, a ring, and a node that can reach only one peer.
 #pragma once
 
 #include <array>
@@ -11,7 +11,7 @@
 
 namespace snowflk::sim {
 
-/// Nodes in some order: the first `count` of `ids`.
+/// An ordering of nodes, stored in the first `count` elements of `ids`.
 struct NodeOrder {
   std::array<u8, kNodesMax> ids{};
   u32 count = 0;
@@ -19,8 +19,9 @@ struct NodeOrder {
   [[nodiscard]] std::span<const u8> all() const { return std::span{ids}.first(count); }
 };
 
-/// The first node of `order` is the bridge, or the node with a single friend; the friend is the
-/// second. A ring follows the order. Empty: the cluster is too small for the shape.
+/// The cuts that produce `shape`, or none if the cluster is too small. For `bridge`, the first node
+/// of `order` connects two halves. For `one_friend`, the first node can reach only the second. For
+/// `ring`, each node can reach only its neighbours in `order`.
 std::vector<Cut> cuts_of(NetworkShape shape, const NodeOrder& order);
 
 }  // namespace snowflk::sim

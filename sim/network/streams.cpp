@@ -9,7 +9,7 @@ constexpr Duration kRetryMean = milliseconds(40);
 constexpr Duration kSilenceMean = milliseconds(700);
 constexpr Duration kCutMean = milliseconds(600);
 
-// A pair and an epoch in one argument.
+// A token packs a pair index and an epoch into a single event argument.
 constexpr u64 kPairBits = 8;
 constexpr u64 token_of(u64 pair, u64 epoch) { return epoch << kPairBits | pair; }
 constexpr u64 pair_in(u64 token) { return token & ((1U << kPairBits) - 1); }
@@ -36,7 +36,7 @@ u64 Streams::pair_of(NodeId a, NodeId b) const {
   SNOWFLK_ASSERT(first >= 1);
   SNOWFLK_ASSERT(first < second);
   SNOWFLK_ASSERT(second <= nodes_);
-  // Rows of nodes-1, nodes-2, … before `first`.
+  // Index into an upper triangular matrix whose rows have nodes-1, nodes-2, ... elements.
   return (first - 1) * (2 * u64{nodes_} - first) / 2 + (second - first - 1);
 }
 
@@ -46,7 +46,7 @@ bool Streams::stands(NodeId first, NodeId second) const {
   return pairs_[pair_of(first, second)].stands;
 }
 
-// ---- Coming up ------------------------------------------------------------------------------
+// ---- Connecting -----------------------------------------------------------------------------
 
 void Streams::poke(NodeId node, Schedule& schedule, EventId cause) {
   for (u64 index = 0; index < pairs_.size(); ++index) {
@@ -61,7 +61,7 @@ void Streams::try_later(u64 index, Duration mean, Schedule& schedule, EventId ca
   if (pair.stands || held_) return;
   if (pair.trying) return;
   pair.trying = true;
-  if (options_.delay_mean.value == 0) mean = Duration{0};  // nothing takes time there
+  if (options_.delay_mean.value == 0) mean = Duration{0};  // zero-latency network
   schedule.push(Pending{.at = schedule.now() + options_.delay_min + geometric(pair.delay, mean),
                         .cause = cause,
                         .argument = index,
@@ -73,8 +73,8 @@ void Streams::connect(u64 index, bool both, Schedule& schedule, EventId cause) {
   SNOWFLK_ASSERT(pair.trying);
   pair.trying = false;
   if (pair.stands || held_) return;
-  if (!both) return;                                      // poke() comes when that changes
-  if (pair.first.told_up || pair.second.told_up) return;  // down() comes first, and tries again
+  if (!both) return;                                      // `poke()` retries when that changes
+  if (pair.first.told_up || pair.second.told_up) return;  // down() will retry
   pair.epoch += 1;
   pair.stands = true;
   tell(index, pair.ends.first, EventKind::stream_up, options_.delay_mean, schedule, cause);
@@ -136,11 +136,11 @@ void Streams::break_pair(NodeId first, NodeId second, BreakKind kind, Schedule& 
     if (!end_of(pair, node).told_up) continue;
     tell(index, node, EventKind::stream_down, mean, schedule, cause);
   }
-  // An end that never heard that the stream was up need not hear that it broke.
+  // If neither endpoint saw the stream come up, no down() will follow, so reconnect from here.
   if (!pair.first.told_up && !pair.second.told_up) try_later(index, kRetryMean, schedule, cause);
 }
 
-// The messages that wait at its ends are lost.
+// Marks the stream as broken and drops its held messages.
 void Streams::fall(Pair& pair) {
   SNOWFLK_ASSERT(pair.stands);
   pair.stands = false;
@@ -155,7 +155,7 @@ void Streams::crash(NodeId node, BreakKind kind, Schedule& schedule, EventId cau
   for (Pair& pair : pairs_) {
     if (pair.ends.first != node && pair.ends.second != node) continue;
     end_of(pair, node).told_up = false;
-    end_of(pair, node).last_arrival = {};  // The next incarnation waits for no old timeout.
+    end_of(pair, node).last_arrival = {};  // Old timeouts must not delay the restarted node.
     break_pair(pair.ends.first, pair.ends.second, kind, schedule, cause);
   }
 }
@@ -190,7 +190,7 @@ void Streams::reopen(NodeId from, NodeId to, Schedule& schedule) {
   end.waiting.clear();
 }
 
-// ---- By hand --------------------------------------------------------------------------------
+// ---- Manual scheduling ----------------------------------------------------------------------
 
 void Streams::hold(bool held, Schedule& schedule, EventId cause) {
   const bool let_go = held_ && !held;
@@ -228,7 +228,7 @@ bool Streams::hear(NodeId node, NodeId peer, bool up, bool both, Schedule& sched
   return true;
 }
 
-// ---- What they carry ------------------------------------------------------------------------
+// ---- Messages -------------------------------------------------------------------------------
 
 SendNote Streams::send(NodeId from, NodeId to, u64 epoch, Bytes frame, Schedule& schedule,
                        EventId cause) {

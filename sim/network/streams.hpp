@@ -1,8 +1,10 @@
-// Streams between peers: one for each pair of nodes. Each time a stream comes up, its epoch grows.
+// Simulated TCP-like connections (streams), one per pair of nodes. Each reconnect increments the
+// stream's epoch.
 //
-// A stream keeps the order of messages and duplicates none. If a message cannot arrive, the stream
-// breaks, and both ends hear of it. It breaks when an end crashes, when a cut lasts, or by a reset;
-// the messages on it are then lost. While a direction is cut, its messages wait.
+// A stream never reorders or duplicates messages, and loses them only by breaking. It breaks when
+// an endpoint crashes, on a reset, or when a partition lasts too long; until then a partition only
+// delays messages. Each endpoint is notified separately, so the two may briefly disagree about
+// whether the stream is up.
 #pragma once
 
 #include <vector>
@@ -12,10 +14,10 @@
 
 namespace snowflk::sim {
 
-/// How soon the other end hears of a break.
+/// How an endpoint learns that its stream has broken.
 enum class BreakKind : u8 {
-  reset,    // the operating system reports it: after about one delay
-  silence,  // no answer comes: after a timeout
+  reset,    // connection reset, noticed after about one network delay
+  silence,  // no response, noticed after a timeout
 };
 
 class Streams {
@@ -23,9 +25,10 @@ class Streams {
   Streams() = default;
   Streams(u64 seed, u32 nodes, const NetworkOptions& options);
 
-  /// Soon tries to connect the pairs of `node` that are down: it has booted, or a link has opened.
+  /// Schedules connection attempts for `node`'s broken streams. Call it when the node has booted or
+  /// one of its links has reopened.
   void poke(NodeId node, Schedule& schedule, EventId cause);
-  /// EventKind::stream_connect: `both` says whether both ends run and reach each other.
+  /// Handles EventKind::stream_connect. `both` is true if both nodes are up and mutually reachable.
   void connect(u64 index, bool both, Schedule& schedule, EventId cause);
   struct Ends {
     NodeId first;
@@ -33,47 +36,48 @@ class Streams {
     SNOWFLK_STATE(first, second);
   };
   [[nodiscard]] Ends ends(u64 pair) const { return pairs_[pair].ends; }
-  /// Of the pair that `token` names.
+  /// The endpoints of the stream that an event's `token` identifies.
   [[nodiscard]] Ends ends_of(u64 token) const;
   [[nodiscard]] const Message& message(u64 slot) const { return messages_[slot]; }
   [[nodiscard]] const Slots<Message>& messages() const { return messages_; }
 
-  /// EventKind::stream_up at `node` with argument `token`. False: that stream is gone again.
+  /// Handles EventKind::stream_up at `node`. Returns false if the stream has since broken.
   bool up(NodeId node, u64 token, StreamUp& happening);
-  /// EventKind::stream_down likewise. False: this end never heard of that stream.
+  /// Handles EventKind::stream_down at `node`. Returns false if it never saw that stream come up.
   bool down(NodeId node, u64 token, StreamDown& happening, Schedule& schedule, EventId cause);
 
-  /// The stream between the two, if it stands, breaks; each end that runs hears of it.
+  /// Breaks the stream between two nodes, if connected, and notifies the running endpoints.
   void break_pair(NodeId first, NodeId second, BreakKind kind, Schedule& schedule, EventId cause);
-  /// `node` is gone: its streams break, and it hears of nothing.
+  /// Breaks all streams of the crashed `node` and notifies only its peers.
   void crash(NodeId node, BreakKind kind, Schedule& schedule, EventId cause);
-  /// A direction was cut: if it still is after a while (EventKind::stream_cut), the stream breaks.
+  /// Starts a timeout (EventKind::stream_cut) that breaks the stream if the link is still cut.
   void watch_cut(NodeId from, NodeId to, Schedule& schedule, EventId cause);
   void cut_lasted(u64 token, bool still_cut, Schedule& schedule, EventId cause);
-  /// A direction is open again: what waited arrives, in order.
+  /// Delivers, in order, the messages that were held back while this direction was cut.
   void reopen(NodeId from, NodeId to, Schedule& schedule);
 
-  // ---- By hand --------------------------------------------------------------------------------
+  // ---- Manual scheduling ----------------------------------------------------------------------
 
-  /// While held, pairs come up and ends hear of changes only by hear(). Afterwards, all catch up.
+  /// While held, connects and notifications happen only through `hear()`. Releasing the hold sends
+  /// the outstanding notifications.
   void hold(bool held, Schedule& schedule, EventId cause);
-  /// The next event tells `node` that its stream with `peer` is up, or that it broke. If necessary,
-  /// the stream comes up or breaks first. `both` as for connect(). False: `node` knows it already,
-  /// or the stream cannot come up.
+  /// Makes the next event notify `node` that its stream to `peer` is up or down, connecting or
+  /// breaking the stream first if necessary. See connect() for `both`. Returns false if `node` was
+  /// already notified or the stream cannot connect.
   bool hear(NodeId node, NodeId peer, bool up, bool both, Schedule& schedule, EventId cause);
 
   SendNote send(NodeId from, NodeId to, u64 epoch, Bytes frame, Schedule& schedule, EventId cause);
-  /// Without delay and out of order: `frame` arrives next.
+  /// Delivers `frame` as the next event, ahead of any messages in flight.
   void send_exactly(NodeId from, NodeId to, u64 epoch, Bytes frame, Schedule& schedule,
                     EventId cause);
-  /// EventKind::stream_message. Null: its stream is gone, or its direction is cut and it waits.
-  /// Otherwise borrowed until release(slot).
+  /// Handles EventKind::stream_message. Returns null if the stream has broken or the message is
+  /// held back by a partition. Otherwise the result is valid until release(slot).
   Message* arrive(u64 slot, bool open);
-  /// Whether earlier messages of its direction wait for the end of a cut.
+  /// Returns true if a partition is holding back earlier messages in the same direction.
   [[nodiscard]] bool is_behind_others(u64 slot) const;
   void release(u64 slot) { messages_.give_back(slot); }
 
-  /// Later draws come from other streams (Prng::fork).
+  /// Reseeds the random delays so that a forked run diverges from here on (Prng::fork).
   void fork(u64 number) {
     for (Pair& pair : pairs_) pair.delay.fork(number);
   }
@@ -83,18 +87,19 @@ class Streams {
 
  private:
   struct End {
-    u64 told_epoch = 0;        // the last epoch that this end was told is up
-    bool told_up = false;      // and it was not told yet that it is down
-    VirtualTime last_arrival;  // of messages and news of the stream at this end
-    std::vector<u64> waiting;  // slots of messages that arrived while their direction was cut
+    u64 told_epoch = 0;        // last epoch reported to this endpoint as up
+    bool told_up = false;      // the endpoint believes that the stream is up
+    VirtualTime last_arrival;  // time of the last message or notification scheduled for it
+    std::vector<u64> waiting;  // slots of messages held back by a partition
     SNOWFLK_STATE(told_epoch, told_up, last_arrival, waiting);
   };
   struct Pair {
     Ends ends;
     u64 epoch = 0;
+    /// True while the stream is connected.
     bool stands = false;
     bool trying = false;  // a stream_connect is pending
-    End first;            // what `ends.first` knows
+    End first;            // state of endpoint `ends.first`
     End second;
     Prng delay;
     SNOWFLK_STATE(ends, epoch, stands, trying, first, second, delay);

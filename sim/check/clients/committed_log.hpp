@@ -1,5 +1,5 @@
-// The committed log records the entry that was first applied at each index, and the length of the
-// clients' history at that moment. It shows the order in which operations took effect.
+// The checkers' record of the committed log: the entry first applied at each index, and the length
+// of the client history at that moment. It gives the order in which operations took effect.
 #pragma once
 
 #include <vector>
@@ -15,9 +15,9 @@ struct CommittedEntry {
   u64 payload_hash = 0;
   u64 client_events = 0;  // length of the history when a node first applied it
   NodeId applied_by;      // the first node that applied it
-  WallTime time;          // when its leader stamped it
-  u16 version = 0;        // The cluster uses this version from this entry on.
-  Instant applied_at{};   // by the true time
+  WallTime time;          // timestamp assigned by the leader
+  u16 version = 0;        // protocol version in effect at this entry
+  Instant applied_at{};   // simulator time, unaffected by clock faults
 };
 
 class CommittedLog {
@@ -27,9 +27,9 @@ class CommittedLog {
   }
   /// Entry i has index i + 1.
   [[nodiscard]] const std::vector<CommittedEntry>& entries() const { return entries_; }
-  /// The entry at this place counts as one with another payload.
+  /// Overrides the payload hash of entries()[at], e.g. to treat that entry as a no-op.
   void set_payload_hash(std::size_t at, u64 hash) { entries_[at].payload_hash = hash; }
-  /// Those of the nodes.
+  /// The resource limits that the nodes were configured with.
   [[nodiscard]] const NodeBounds& bounds() const { return bounds_; }
 
  private:

@@ -1,8 +1,8 @@
-// Maps 64-bit hashes to numbers, with open addressing: a history of a million operations looks up
-// each of its entries, and a tree would cost a cache miss per level.
+// An open-addressing hash table from 64-bit hashes to indices. Checking a large history takes
+// millions of lookups, and a tree would cost a cache miss per level.
 //
-// Equal hashes count as equal values, as everywhere in the checks. Nothing is ever removed and
-// nothing iterates, so the order of the slots decides nothing.
+// As everywhere in the checkers, hash collisions are ignored. There is no removal or iteration, so
+// slot order cannot affect determinism.
 #pragma once
 
 #include <utility>

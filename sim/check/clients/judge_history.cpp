@@ -3,13 +3,13 @@
 namespace snowflk::sim {
 namespace {
 
-/// The witness's finding together with the verdict of the search. The search names the few
-/// operations that fit no order. That helps most, so it comes first, unless an acknowledged write
-/// was lost: that loss is the cause of the rest.
+/// Combines the messages of the two checkers. The search's short list of non-linearizable
+/// operations is the most useful part and comes first, unless an acknowledged write was lost, which
+/// is then the root cause.
 std::string told_by_both(const Violation& found, const LinearVerdict& verdict) {
   switch (verdict.judgement) {
     case Judgement::linearizable:
-      if (found.property == "client_order") return found.sentence;  // The search does not judge it.
+      if (found.property == "client_order") return found.sentence;  // not covered by the search
       return found.sentence +
              ". The search without the log disagrees: it found a valid order of all operations";
     case Judgement::undecided:

@@ -1,6 +1,8 @@
-// Gives the clients' history to both judges: the one that uses the committed log as its witness,
-// and the search that knows no log. Neither may find a violation. If one does, the sentence also
-// says what the other found.
+// Runs two independent linearizability checkers on the client history: one takes the order of
+// writes from the committed log, the other searches for an order without looking at the log. Both
+// must pass. A violation's message includes both verdicts.
+//
+// If the search hits its limit, the history is verified by the log-based checker only.
 #pragma once
 
 #include "sim/base/history.hpp"
@@ -11,19 +13,19 @@
 
 namespace snowflk::sim {
 
-/// The rule of a violation that the search has found, and the witness has not.
+/// Rule name for a violation that the search found but the log-based checker missed.
 inline constexpr std::string_view kOnlyBySearch = "only-by-search";
 
 struct HistoryVerdict {
-  /// The witness's finding, or else the search's. Its sentence names the few operations that fit no
-  /// order, and says whether the other judge agrees.
+  /// The log-based checker's violation, or else the search's. The message lists the operations that
+  /// are not linearizable and says whether the other checker agrees.
   Finding finding;
-  /// The search reached its limit: it found no violation, but it gives no verdict either.
+  /// True if the search hit its limit, so its result is inconclusive.
   bool search_was_cut = false;
 };
 
-/// `starting_entries`: see LogReplay. If there are any, the history lacks the beginning of the log,
-/// so only the witness judges.
+/// See LogReplay for `starting_entries`. If it is nonzero, the history does not cover the start of
+/// the log, so only the log-based checker runs.
 HistoryVerdict judge_history(const History& history, const CommittedLog& log, u64 starting_entries,
                              const LinearLimits& limits, const Waiver& waive = {});
 

@@ -19,8 +19,8 @@ std::string joined(std::span<const std::string_view> words) {
   return text;
 }
 
-/// One run of the check. `Replay` carries out the log: LogReplay with the reference model,
-/// TypedReplay with the user's own type.
+/// Checks one history against one log. `Replay` executes the log: LogReplay on the reference model,
+/// or TypedReplay on a user-defined state machine.
 template <class Replay>
 class LogOrder {
  public:
@@ -71,13 +71,14 @@ class LogOrder {
   /// The length of the clients' history when the entry was applied.
   [[nodiscard]] u64 moment(u64 entry) const { return log_.entries()[entry].client_events; }
 
-  /// Finds an entry for each answered operation. Takes the entries in order and gives each to the
-  /// fitting operation that returned first. If any complete matching exists, this finds one.
+  /// Matches each acknowledged operation to an entry with the same payload. Greedily assigns each
+  /// entry, in log order, to the eligible operation that returned first. This finds a complete
+  /// matching whenever one exists.
   Finding match(const typename Replay::Class& some, std::span<const u64> entries) {
     std::vector<OperationId> waiting;
     std::size_t next = 0;
     u64 spare = 0;             // operations of unknown outcome that may have led to this entry
-    std::optional<u64> start;  // the entry that a log began with
+    std::optional<u64> start;  // entry that a script preloaded into the log
     for (const u64 entry : entries) {
       for (; next < some.operations.size(); ++next) {
         const OperationId id = some.operations[next];
@@ -96,7 +97,7 @@ class LogOrder {
         return finding;
       }
     }
-    // If the starting entry was lost, an equal command of a client may have taken its index.
+    // If the preloaded entry was lost, an identical client command may have taken its index.
     if (start) take_soonest(waiting, *start);
     return find_unmatched(some, entries);
   }
@@ -114,8 +115,8 @@ class LogOrder {
     return outcome == Outcome::pending || outcome == Outcome::unknown;
   }
 
-  /// Takes the operation that returned first, of those that have the entry's reply and did not
-  /// return before it was applied.
+  /// Assigns `entry` to the earliest-returning operation in `waiting` that got the entry's reply
+  /// and did not return before the entry was applied. Returns false if there is none.
   bool take_soonest(std::vector<OperationId>& waiting, u64 entry) {
     auto soonest = waiting.end();
     for (auto at = waiting.begin(); at != waiting.end(); ++at) {
@@ -153,12 +154,12 @@ class LogOrder {
     return violation_of("acknowledged_survives", what + " is in no committed entry");
   }
 
-  /// Writes that a client sends at once take effect in the order in which it sent them.
+  /// Checks that each client's pipelined writes took effect in the order they were sent.
   Finding check_order() const {
-    std::map<u64, OperationId> newest;  // by client: the last write that was looked at
+    std::map<u64, OperationId> newest;  // last write visited, per client
     std::vector<OperationId> writes;
     for (const typename Replay::Class& some : replay_.classes()) {
-      // Which of several equal commands came first cannot be told.
+      // Skip identical commands, whose relative order cannot be determined.
       if (some.operations.size() == 1) writes.push_back(some.operations[0]);
     }
     std::ranges::sort(writes);
@@ -178,15 +179,15 @@ class LogOrder {
 
   // ---- Reads: a state between two bounds ------------------------------------------------------
 
-  /// Visits the reads in the order of their returns and gives each the earliest state that explains
-  /// it. That leaves the most room for later reads.
+  /// Visits the reads in return order and assigns each the earliest state that yields its reply,
+  /// which constrains later reads the least.
   Finding place_reads() {
     std::vector<OperationId> returned;
     for (u32 at = 0; at < history_.operations().size(); ++at) {
       if (history_.operations()[at].outcome == Outcome::ok) returned.push_back(OperationId{at});
     }
     std::ranges::sort(returned, {}, [&](OperationId id) { return operation(id).returned_event; });
-    std::vector<u64> seen(history_.events() + 1, 0);  // by event: the newest state seen before it
+    std::vector<u64> seen(history_.events() + 1, 0);  // newest log index observed before each event
     u64 newest = 0;
     u64 event = 0;
     std::vector<std::string_view> words;
@@ -232,7 +233,7 @@ class LogOrder {
   const CommittedLog& log_;
   Replay replay_;
   Waiver waive_;
-  std::vector<u64> positions_;  // by operation: the number of entries after which it took effect
+  std::vector<u64> positions_;  // log index at which each operation took effect
   std::string reply_;
 };
 
@@ -264,8 +265,7 @@ Finding judge_by_type(const History& history, const CommittedLog& log, const kv:
             "with " +
             reply_text(rebuilt.reply(entry)) +
             " by a state that was rebuilt from its encoding. Does apply() depend on "
-            "the order in a hash table, on an address or on something that is no "
-            "field?");
+            "the order in a hash table, on an address or on something that is not a field?");
   }
   return std::nullopt;
 }

@@ -1,10 +1,12 @@
-// Checks linearizability with the committed log as its witness, in time linear in the history.
+// Checks linearizability in linear time by taking the order of writes from the committed log.
 //
-// The log gives the order in which writes took effect. Each answered write must match one entry
-// that was applied between its invocation and its return, with the reply that the reference model
-// gives there. Each entry must match one operation. Each read must match the state after some
-// entry: one not older than any state that was visible before the read was invoked, and not newer
-// than what was applied when it returned.
+// Each acknowledged write must match one entry that was applied between its invocation and its
+// return, and must have received the reply that the reference model gives for that entry. Each
+// entry must match one operation. Each read must match the state after some entry that is no older
+// than any state observed before the read was invoked, and no newer than the last entry applied
+// when it returned.
+//
+// Does not verify that the nodes agree on the log; StateMachineSafety does.
 #pragma once
 
 #include <functional>
@@ -19,12 +21,14 @@ namespace snowflk::sim {
 /// Returns true if the check should ignore a violation, and look for others.
 using Waiver = std::function<bool(const Violation&)>;
 
-/// Nothing: the log explains the history. Otherwise `acknowledged_survives` if an answered write is
-/// in no entry, else `linearizability`. `starting_entries`: see LogReplay.
+/// Returns nullopt if the history is consistent with the log. Reports `acknowledged_survives` if an
+/// acknowledged write is missing from the log or no client requested an entry, `client_order` if
+/// pipelined writes were reordered, and otherwise `linearizability`. See LogReplay for
+/// `starting_entries`.
 Finding judge_by_log(const History& history, const CommittedLog& log, u64 starting_entries = 0,
                      const Waiver& waive = {});
-/// The same for a program that replicates a user's type: the type itself is the model. Also
-/// `rebuilt_state`: a state that was rebuilt from its encoding gives other replies.
+/// Like `judge_by_log`, but for a user-defined state machine, which serves as its own reference
+/// model. Also reports `rebuilt_state` if serializing and reloading the state changes any reply.
 Finding judge_by_type(const History& history, const CommittedLog& log, const kv::Service& service);
 
 }  // namespace snowflk::sim

@@ -11,8 +11,7 @@
 namespace snowflk::sim {
 namespace {
 
-/// The hash of the payload that `words` are encoded to, as core/node computes it; nothing if they
-/// cannot be encoded.
+/// Encodes `words` and hashes the payload as core/node does. Returns nullopt if encoding fails.
 std::optional<u64> payload_hash(std::span<const std::string_view> words,
                                 std::vector<std::byte>& scratch) {
   scratch.clear();
@@ -53,7 +52,7 @@ void LogReplay::add_operation(const History& history, OperationId id) {
   if (!command->reads_only()) classes_[found].operations.push_back(id);
 }
 
-/// `command.words` need only stay valid during the call, but their texts are borrowed.
+/// Copies the `command.words` array but not the strings, which must outlive the replay.
 u32 LogReplay::class_with(u64 hash, const Command& command) {
   const u32 found = class_by_hash_.find_or_add(hash, static_cast<u32>(classes_.size()));
   if (found < classes_.size()) return found;
@@ -75,7 +74,7 @@ bool LogReplay::advance_to(const CommittedLog& log, u64 size) {
     const bool changes = found != HashIndex::kNone;
     if (!changes && entry.payload_hash != kNoOp) return false;
     if (changes) classes_[found].command.keeps_deadline = found == keeping;
-    // A WATCH is judged as a read, also if it went through the log.
+    // A WATCH is checked as a read, even if it went through the log.
     classes_of_.push_back(changes && !classes_[found].command.reads_only() ? found : kNoClass);
     times_.push_back(entry.time.value);
     if (entry.version >= kv::WatchTable::kExactSince) {
@@ -97,7 +96,7 @@ void LogReplay::note_versions() {
   }
 }
 
-/// The state of the log after some entries, for reads.
+/// A read-only view of the keyspace as of a given log index.
 class LogReplay::StateAt final : public ModelKeyspace {
  public:
   StateAt(const LogReplay& replay, u64 entries) : replay_(replay), entries_(entries) {}

@@ -1,8 +1,8 @@
-// Replays the committed log with the reference model: what each entry is, its reply, and the state
-// after it.
+// Replays the committed log on the reference model to obtain each entry's command, its reply and
+// the resulting state.
 //
-// Entries are identified by the hash of their payload, and the commands come from the clients'
-// history. So the replay does not depend on the machine that wrote the log.
+// Entries are identified by payload hash and the commands are taken from the client history, so the
+// replay does not depend on the state machine under test.
 #pragma once
 
 #include <map>
@@ -21,28 +21,28 @@ class LogReplay {
  public:
   static constexpr u32 kNoClass = UINT32_MAX;
 
-  /// All operations with the same payload: their entries cannot be told apart.
+  /// A group of operations with identical payloads, whose log entries are indistinguishable.
   struct Class {
     std::vector<std::string_view> words;  // borrowed from the history, or constant
     Command command;                      // parsed from `words`
     std::vector<OperationId> operations;  // in the order of invocation, including failed ones
-    u64 starts_at = 0;  // its index in a log that a script starts with; 0: not there
+    u64 starts_at = 0;                    // index of this payload in a preloaded log; 0 if absent
   };
   using Read = Command;
 
-  /// `history` must outlive the replay. `starting_entries`: the length of the longest log that a
-  /// script starts with. Entry i of such a log is SET x i (sim/base/options.hpp).
+  /// `history` must outlive the replay. `starting_entries` is the length of the longest log that
+  /// the script preloads on a node. Entry i of a preloaded log is SET x i (sim/base/options.hpp).
   LogReplay(const History& history, u64 starting_entries);
   ~LogReplay() = default;
-  LogReplay(const LogReplay&) = delete;  // its classes point into itself
+  LogReplay(const LogReplay&) = delete;  // `classes_` holds pointers into this object
   LogReplay& operator=(const LogReplay&) = delete;
-  /// Replays the log until size() is `size`; does nothing if it is already that or more. False: the
-  /// next entry is neither a client's command nor a no-op.
+  /// Replays the log until size() is at least `size`. Returns false on reaching an entry that is
+  /// neither a client command nor a no-op.
   bool advance_to(const CommittedLog& log, u64 size);
 
   /// Entries replayed so far.
   [[nodiscard]] u64 size() const { return replies_.size(); }
-  /// The class of an entry, counted from 0; kNoClass for a no-op.
+  /// The index into classes() for the zero-based `entry`, or kNoClass for a no-op.
   [[nodiscard]] u32 class_of(u64 entry) const { return classes_of_[entry]; }
   [[nodiscard]] const std::string& reply(u64 entry) const { return replies_[entry]; }
   [[nodiscard]] const std::vector<Class>& classes() const { return classes_; }
@@ -52,18 +52,18 @@ class LogReplay {
   /// The number of keys after `entries` entries.
   [[nodiscard]] u64 keys_after(u64 entries) const { return key_counts_[entries]; }
 
-  /// A value of a key, and the number of entries after which the key had it.
+  /// One version of a key. `after` is the log index that wrote it; `deadline` is its expiry time.
   struct Version {
     u64 after = 0;
     std::optional<std::string> value;
     i64 deadline = 0;
   };
-  /// The versions of a key, oldest first; empty: it never had a value.
+  /// The versions of `key`, oldest first. Empty if the key never had a value.
   [[nodiscard]] std::span<const Version> versions(std::string_view key) const;
 
-  /// The command that `words` are, if it changes nothing. Borrows them.
+  /// Parses `words` as a read-only command, or returns nullopt. The result points into `words`.
   static std::optional<Read> as_read(std::span<const std::string_view> words);
-  /// Appends what `read` is answered after `entries` entries. REQUIRES: entries <= size().
+  /// Appends the reply to `read` in the state after `entries` entries. REQUIRES: entries <= size().
   void answer(const Read& read, u64 entries, std::string& reply) const;
 
  private:
@@ -75,13 +75,13 @@ class LogReplay {
 
   std::vector<Class> classes_;
   HashIndex class_by_hash_;
-  /// Before minor 5, SET with KEEPTTL is logged as without it. So both are one class, and these are
-  /// the payloads that have the flag.
+  /// Hashes of the SET payloads that have KEEPTTL. Before protocol version 5 the flag is not
+  /// logged, so a SET with and without it share one entry in `classes_`.
   HashIndex keeping_;
   std::vector<i64> times_{0};
   std::vector<std::string> starting_values_;
-  std::vector<std::string_view> words_;  // the words of one operation
-  std::vector<std::byte> scratch_;       // their encoding
+  std::vector<std::string_view> words_;  // scratch: the arguments of one operation
+  std::vector<std::byte> scratch_;       // scratch: `words_` encoded as a payload
   Model model_;
   std::vector<u32> classes_of_;
   std::vector<std::string> replies_;

@@ -14,26 +14,28 @@
 namespace snowflk::sim {
 namespace {
 
-/// What an entry with some payload is.
+/// The session operation that a log entry encodes.
 struct Meaning {
   enum class Kind : u8 { open, close, call };
   Kind kind = Kind::open;
   machine::SessionTag tag{};
-  u64 command_hash = 0;  // of a call, without its session
+  u64 command_hash = 0;  // for a call: hash of the command without the session wrapper
 };
 
-/// Sessions as docs/run/SERVER.md describes them.
+/// Reference model of client sessions, as specified in docs/run/SERVER.md.
 class SessionModel {
  public:
   explicit SessionModel(const NodeBounds& bounds) : bounds_(bounds) {}
 
-  /// Returns whether the entry at `index` is a call that runs.
+  /// Applies the entry at `index`. Returns true if it is a session call that must be executed.
   bool take(const Meaning& meaning, u64 index, WallTime time) {
     const auto has_expired = [&](const auto& it) {
       return static_cast<u64>(time.value - it.second.used_at.value) > bounds_.session_ms_max;
     };
     if (meaning.kind == Meaning::Kind::open) {
-      std::erase_if(open_, has_expired);  // Until now, their replies have counted for the bound.
+      // Expired sessions count toward the limits until they are removed here.
+      std::erase_if(open_, has_expired);
+      // A session id is the entry's index followed by the low 16 bits of its timestamp.
       open_[index << 16 | (static_cast<u64>(time.value) & 0xffff)] = {0, index, time};
       keep_bounds();
       return false;
@@ -49,7 +51,7 @@ class SessionModel {
     return true;
   }
 
-  /// The call that take() has let run has a reply of so many bytes.
+  /// Records the size of the cached reply to a call that was just executed.
   void store_reply(const Meaning& call, u64 bytes) {
     open_.at(call.tag.session).bytes = bytes;
     keep_bounds();
@@ -70,6 +72,7 @@ class SessionModel {
     return sum;
   }
 
+  /// When a limit is exceeded, evicts least recently used sessions down to 7/8 of that limit.
   void keep_bounds() {
     const auto kept = [](u64 has, u64 bound) { return has > bound ? bound - bound / 8 : bound; };
     const u64 sessions_max = kept(open_.size(), bounds_.sessions_max);
@@ -84,7 +87,8 @@ class SessionModel {
   std::map<u64, Session> open_;
 };
 
-/// The size of a reply in a node, which stores it as core/machine/reply.hpp says. `resp`: in RESP2.
+/// The size of the RESP2 reply `resp` in the node's internal encoding (core/machine/reply.hpp): a
+/// 1-byte tag per value, plus 4 bytes for a length or 8 for an integer.
 u64 stored_bytes(std::string_view resp) {
   u64 bytes = 0;
   while (!resp.empty()) {
@@ -104,7 +108,8 @@ u64 stored_bytes(std::string_view resp) {
   return bytes;
 }
 
-/// Makes each entry of a session its command, or a no-op. `replay` gives the replies.
+/// Replaces each session entry in `log` with the command it wraps, or with a no-op if it was not
+/// executed. `replay` supplies the replies. Returns the session counts at each log index.
 template <class Replay>
 std::vector<PlainRun::SessionCount> unwrap(const std::map<u64, Meaning>& meanings,
                                            const NodeBounds& bounds, Replay& replay,
@@ -117,7 +122,7 @@ std::vector<PlainRun::SessionCount> unwrap(const std::map<u64, Meaning>& meaning
     if (meaning == meanings.end()) continue;
     const bool runs = sessions.take(meaning->second, at + 1, log.entries()[at].time);
     log.set_payload_hash(at, runs ? meaning->second.command_hash : hash64(Bytes{}, 0));
-    // If the replay fails, the judge of the history says why.
+    // If the replay fails, the history checker reports the reason later.
     if (runs && replay.advance_to(log, at + 1)) {
       sessions.store_reply(meaning->second, stored_bytes(replay.reply(at)));
     }
@@ -135,13 +140,13 @@ u64 hash_of_open(const NodeBounds& bounds) {
   return hash64(payload, 0);
 }
 
-/// Empty if the service refuses the words.
+/// Returns true if the command `name` exists and has `flag`.
 bool has_flag(const kv::Service& service, std::string_view name, u16 flag) {
   const kv::CommandSpec* spec = service.commands().find(as_bytes(name));
   return spec != nullptr && (spec->flags & flag) != 0;
 }
 
-/// By the hash of the payload.
+/// Decodes the session commands among `operations`, keyed by payload hash.
 std::map<u64, Meaning> meanings_of(const History& history, std::span<const OperationId> operations,
                                    const WorldOptions& options) {
   const kv::Service& service = kv::service_of(options.type);

@@ -1,7 +1,8 @@
-// The history and the committed log of a run, as if it had no sessions and no commands to the
-// nodes. The judges of histories and states know only such runs.
+// Rewrites a run's history and committed log to remove client sessions and admin commands, which
+// the history and state checkers do not understand.
 //
-// A reference model of sessions says which entries were carried out. The others count as no-ops.
+// A reference model of sessions decides which session entries were executed. Those become plain
+// commands, and the rest (e.g. deduplicated retries) become no-ops.
 #pragma once
 
 #include <optional>
@@ -12,18 +13,18 @@
 
 namespace snowflk::sim {
 
-/// Borrows the history and the log.
+/// The history and the log must outlive this object.
 class PlainRun {
  public:
-  /// `starting_entries`: as for LogReplay.
+  /// See LogReplay for `starting_entries`.
   PlainRun(const History& history, const CommittedLog& log, const WorldOptions& options,
            u64 starting_entries);
 
   [[nodiscard]] const History& history() const { return history_ ? *history_ : recorded_; }
   [[nodiscard]] const CommittedLog& log() const { return log_ ? *log_ : committed_; }
-  /// A client got a reply that the model of sessions does not give.
+  /// An `exactly_once` violation, if retries of the same session call got different replies.
   [[nodiscard]] const Finding& finding() const { return finding_; }
-  /// How many sessions there are, and the bytes of their stored replies.
+  /// The number of open sessions and the total size in bytes of their cached replies.
   using SessionCount = std::pair<u64, u64>;
   [[nodiscard]] SessionCount sessions_after(u64 entries) const {
     return sessions_.empty() ? SessionCount{} : sessions_[entries];

@@ -82,14 +82,14 @@ bool TypedReplay::advance_to(const CommittedLog& log, u64 size) {
       std::string saved;
       newest_.machine->save(saved);
       const bool loaded = newest_.machine->load(saved).has_value();
-      SNOWFLK_ASSERT(loaded);  // A type's state can be read from what it was written to.
+      SNOWFLK_ASSERT(loaded);  // A state machine must be able to load what it saved.
     }
     if (newest_.entries % kKeptEvery == 0) kept_.push_back(newest_.copy());
   }
   return true;
 }
 
-/// Carries out the next entry, and returns its reply.
+/// Applies the next entry to `state` and returns its reply.
 std::string TypedReplay::carry_out(State& state) const {
   const u64 entry = state.entries;
   state.entries += 1;
@@ -97,15 +97,15 @@ std::string TypedReplay::carry_out(State& state) const {
   state.machine->begin_version(entries_[entry].version);
   const Context context = Context::at(entry + 1, entries_[entry].time.value);
   if (const machine::TypeSwitch* const wanted = switch_at(entry)) {
-    // After a failure, the state differs from that of the node that has applied the entry.
+    // If the switch fails here, this state will differ from that of the node that applied it.
     if (!state.machine->switch_to(*wanted, context)) return {};
   }
   if (classes_of_[entry] == kNoClass) return {};
   const auto call = typed::read_call(type_, classes_[classes_of_[entry]].payload);
-  if (!call) return as_resp(std::vector{std::byte{1}});  // an order to the nodes: OK
+  if (!call) return as_resp(std::vector{std::byte{1}});  // admin command; the reply is OK
   std::vector<std::byte> reply;
   const bool done = typed::apply(*state.machine, *call, context, reply, service_.running());
-  SNOWFLK_ASSERT(done);  // Its words were encoded by the type.
+  SNOWFLK_ASSERT(done);  // The same type encoded this command, so it must decode.
   return as_resp(reply);
 }
 

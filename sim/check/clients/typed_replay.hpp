@@ -1,9 +1,9 @@
-// Replays the committed log of a user's type in an empty copy of that type: the reply of each
-// entry, and the state after it.
+// Replays the committed log on a fresh instance of a user-defined state machine to obtain each
+// entry's reply and the resulting state.
 //
-// On request, the replay rebuilds the state from its own encoding every few entries. Replicas with
-// the same history can all make the same mistake, such as relying on the order of a hash table. A
-// rebuilt state has another history, so it can expose that mistake.
+// Optionally serializes and reloads the state every few entries. Replicas with identical histories
+// can all share a bug, such as depending on hash table iteration order. A reloaded state has a
+// different memory layout and can expose it.
 #pragma once
 
 #include <map>
@@ -22,20 +22,20 @@
 
 namespace snowflk::sim {
 
-/// The entry that a client's `words` become. Empty if they are no valid command.
+/// Encodes a client command as a log payload. Returns an empty vector if the command is invalid.
 std::vector<std::byte> payload_of(const kv::Service& service,
                                   std::span<const std::string_view> words);
 
-/// REQUIRES: the service is that of a user's type.
+/// REQUIRES: the service runs a user-defined state machine.
 class TypedReplay {
  public:
   static constexpr u32 kNoClass = UINT32_MAX;
 
-  /// All operations with the same payload: their entries cannot be told apart.
+  /// A group of operations with identical payloads, whose log entries are indistinguishable.
   struct Class {
     std::vector<std::string_view> words;  // borrowed from the history
     std::vector<OperationId> operations;  // in the order of invocation, including failed ones
-    u64 starts_at = 0;                    // no log of such a type begins with entries
+    u64 starts_at = 0;                    // always 0: user-defined types have no preloaded logs
     std::vector<std::byte> payload;
   };
   using Read = std::vector<std::byte>;  // the command as bytes
@@ -43,17 +43,17 @@ class TypedReplay {
   enum class States : u8 { kept, rebuilt };
   /// `history` must outlive the replay.
   TypedReplay(const History& history, const kv::Service& service, States states);
-  TypedReplay(const TypedReplay&) = delete;  // its classes point into itself
+  TypedReplay(const TypedReplay&) = delete;  // `classes_` holds pointers into this object
   TypedReplay& operator=(const TypedReplay&) = delete;
   ~TypedReplay() = default;
 
-  /// Replays the log until size() is `size`; does nothing if it is already that or more. False: the
-  /// next entry is neither a client's command, nor a switch of the type, nor a no-op.
+  /// Replays the log until size() is at least `size`. Returns false on reaching an entry that is
+  /// not a client command, a state machine version switch or a no-op.
   bool advance_to(const CommittedLog& log, u64 size);
 
   [[nodiscard]] u64 size() const { return replies_.size(); }
   [[nodiscard]] u32 class_of(u64 entry) const { return classes_of_[entry]; }
-  /// The version of the type that the entry begins; null: none.
+  /// The state machine version switch that `entry` encodes, or null if it is not one.
   [[nodiscard]] const machine::TypeSwitch* switch_at(u64 entry) const {
     const auto found = switches_.find(entries_[entry].payload_hash);
     return found == switches_.end() ? nullptr : &found->second;
@@ -62,7 +62,7 @@ class TypedReplay {
   [[nodiscard]] const std::vector<Class>& classes() const { return classes_; }
 
   [[nodiscard]] std::optional<Read> as_read(std::span<const std::string_view> words) const;
-  /// Appends what `read` is answered after `entries` entries. REQUIRES: entries <= size().
+  /// Appends the reply to `read` in the state after `entries` entries. REQUIRES: entries <= size().
   void answer(const Read& read, u64 entries, std::string& reply);
   /// The state after `entries` entries. Borrowed until the next call. REQUIRES: entries <= size().
   const AnyMachine& state_after(u64 entries);
@@ -82,14 +82,14 @@ class TypedReplay {
   States states_;
   std::vector<Class> classes_;
   HashIndex class_by_hash_;
-  std::map<u64, machine::TypeSwitch> switches_;  // by the hash of its entry
+  std::map<u64, machine::TypeSwitch> switches_;  // keyed by payload hash
   std::vector<u32> classes_of_;
   std::vector<CommittedEntry> entries_;
   u64 bound_ = 0;
   std::vector<std::string> replies_;
   State newest_;
-  std::vector<State> kept_;  // every so many entries
-  State seen_;               // as state_after() has returned it last
+  std::vector<State> kept_;  // periodic checkpoints for state_after()
+  State seen_;               // the state last returned by state_after()
 };
 
 }  // namespace snowflk::sim

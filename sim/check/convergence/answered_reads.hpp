@@ -1,4 +1,4 @@
-// A quiescent cluster answers each read.
+// Checks that a quiescent cluster answers every read. The history checkers verify the values.
 #pragma once
 
 #include <optional>
@@ -7,14 +7,14 @@
 
 namespace snowflk::sim {
 
-/// An answer takes a fraction of this: a client that waits this long gets it if there is one.
+/// Far longer than any reply takes, so a client that waits this long cannot miss one.
 inline constexpr Duration kAnswerTimeout = seconds(3);
 
-/// The final read that must have an answer and has none. The exceptions:
-/// - an impatient client may leave while its answer is in flight;
-/// - a read may find corruption, and then that node stops answering others too;
-/// - a single node refuses the read of a damaged value;
-/// - the clients can send more reads at once than a node lets wait.
+/// Returns a final read that should have been answered but was not. A read is exempt if:
+/// - its client's timeout is so short that the reply may still have been in flight;
+/// - its node no longer participates, e.g. because a read detected corruption;
+/// - a single-node cluster rejected it because the value is corrupt;
+/// - it was rejected and the clients can issue more concurrent reads than a node will queue.
 std::optional<Clients::FinalRead> unanswered_read(const World& world);
 
 }  // namespace snowflk::sim

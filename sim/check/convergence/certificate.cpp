@@ -22,7 +22,7 @@ std::string phrase(const DiskDamage& damage) {
   return fmt::format("{} at byte {}: {}", file, damage.offset, phrase_of(damage.kind));
 }
 
-/// Whether the node takes part and its log has this entry.
+/// Returns true if the node is participating and its log contains the entry.
 bool holds(const World& world, NodeId node, LogIndex entry, Term term) {
   if (!world.is_up(node) || !is_able(world, node)) return false;
   const auto raft = world.raft(node);
@@ -43,10 +43,10 @@ std::optional<std::string> why_invalid(const Certificate::Refusal& refusal, cons
   }
   const RefusalCause cause = rules_of(world).refusal(world, refusal.node);
   if (refusal.reason != cause.reason) {
-    return fmt::format("n{} gives another reason than: {}", refusal.node.value, refusal.reason);
+    return fmt::format("n{} reports a reason other than: {}", refusal.node.value, refusal.reason);
   }
   if (refusal.damages.empty() && !cause.is_divergence) {
-    return fmt::format("n{} refuses, though nothing on its disk was damaged there: {}",
+    return fmt::format("n{} reported corruption at a place where the simulator injected none: {}",
                        refusal.node.value, refusal.reason);
   }
   for (const DiskDamage& damage : refusal.damages) {
@@ -57,7 +57,7 @@ std::optional<std::string> why_invalid(const Certificate::Refusal& refusal, cons
   return std::nullopt;
 }
 
-/// Checks what the certificate says of entries against the committed entries.
+/// Verifies the certificate's `entry`, `term` and `missing` against the committed log.
 std::optional<std::string> why_entries_invalid(const Certificate& certificate, const World& world,
                                                const std::vector<CommittedEntry>& committed) {
   const Term newest = committed.empty() ? Term{} : committed.back().term;
@@ -128,7 +128,8 @@ Certificate certify(const World& world, const CommittedLog& committed) {
 
 std::optional<std::string> why_invalid(const Certificate& certificate, const World& world,
                                        const CommittedLog& committed) {
-  if (certificate.nodes != world.size()) return "it is about a cluster of another size";
+  if (certificate.nodes != world.size())
+    return "the certificate is for a cluster of a different size";
   NodeId before;
   for (const Certificate::Refusal& refusal : certificate.refusals) {
     if (refusal.node <= before) return fmt::format("n{} is counted twice", refusal.node.value);
@@ -147,7 +148,7 @@ std::optional<std::string> why_invalid(const Certificate& certificate, const Wor
       return fmt::format("it is not true that n{} {}", node.value, phrase_of(left_out.fault));
     }
   }
-  // "no majority": the remaining nodes must not form one.
+  // The remaining nodes must not form a majority.
   u32 others = (1U << certificate.nodes) - 1;
   for (const auto& refusal : certificate.refusals) others &= ~(1U << (refusal.node.value - 1));
   for (const auto& left_out : certificate.left_out) others &= ~(1U << (left_out.node.value - 1));

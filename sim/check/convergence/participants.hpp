@@ -1,23 +1,23 @@
-// Which nodes take part after the healing.
+// Determines which nodes are expected to participate once the faults have been healed.
 #pragma once
 
 #include "sim/world/world.hpp"
 
 namespace snowflk::sim {
 
-/// Whether the node neither refuses nor is left out.
+/// Returns true unless the node refuses to run (e.g. after corruption) or has a permanent fault.
 bool is_able(const World& world, NodeId node);
-/// Whether the node is a member that neither refuses nor is left out.
+/// Returns true if the node is a cluster member for which `is_able` holds.
 bool is_in_core(const World& world, NodeId node);
-/// How many nodes take part now. A node may still find that it cannot.
+/// The current number of participants. It may still drop if a node detects corruption.
 u32 core_size(const World& world);
-/// Fewer than half of the voters refuse or are left out.
+/// Returns true if the nodes for which `is_able` holds form a quorum.
 bool majority_is_possible(const World& world);
-/// Every node that takes part is up and has read its directory. Before that it may still find
-/// corruption.
+/// Returns true if every participant is up and has finished recovery, during which it could still
+/// have detected corruption.
 bool all_have_started(const World& world);
 bool anybody_is_left_out(const World& world);
-/// The term of the leader; 0: there is none.
+/// The leader's term, or 0 if there is no leader.
 Term leading_term(const World& world);
 
 }  // namespace snowflk::sim

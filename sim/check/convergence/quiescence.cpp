@@ -11,7 +11,7 @@
 namespace snowflk::sim {
 namespace {
 
-/// What `node` lacks that the leader has, as a message; empty: nothing.
+/// Describes how `node` lags behind the leader. Empty if it has caught up.
 std::string behind(const World& world, NodeId node, const RaftView& leader) {
   const auto raft = world.raft(node);
   if (!world.is_up(node) || !raft) return fmt::format("n{} is not up", node.value);
@@ -39,15 +39,15 @@ std::string behind(const World& world, NodeId node, const RaftView& leader) {
   return {};
 }
 
-/// A node whose disk keeps a fault may lead as long as nothing needs its disk. serves_writes()
-/// checks that the cluster works all the same.
+/// A node with a permanently full or stalled disk may remain leader while nothing needs its disk.
+/// `serves_writes()` checks that the cluster still accepts writes.
 bool can_lead(const World& world, NodeId leader) {
   const LastingFault lasting = world.host(leader).lasting;
   return lasting == LastingFault::none || lasting == LastingFault::disk_full ||
          lasting == LastingFault::disk_stalled;
 }
 
-/// A former leader may have filled a narrow link for seconds. Its questions wait behind that.
+/// A former leader may have queued seconds of data on a slow link, which delays its new requests.
 bool has_backlog(const World& world, NodeId from, NodeId to) {
   return from != to && world.links().network().busy_until(from, to) >
                            world.now() + world.options().node.heartbeat_interval;
@@ -62,11 +62,11 @@ std::string why_nodes_not_quiescent(const World& world) {
     return fmt::format("the leader, n{}, {}", leader.value, phrase_of(world.host(leader).lasting));
   }
   if (!world.members().votes(leader)) {
-    return fmt::format("n{} leads, and is no voter", leader.value);
+    return fmt::format("n{} is the leader but not a voter", leader.value);
   }
   if (const raft::Raft* raft = world.host(leader).node->raft()) {
-    if (raft->is_changing()) return "a change of the members is under way";
-    if (!raft->transferee().nobody()) return "the leader hands over";
+    if (raft->is_changing()) return "a membership change is in progress";
+    if (!raft->transferee().nobody()) return "a leadership transfer is in progress";
   }
   const ConvergenceRules& rules = rules_of(world);
   const RaftView leading = *world.raft(leader);

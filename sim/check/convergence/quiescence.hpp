@@ -1,4 +1,4 @@
-// Whether a cluster is quiescent: it has one leader, equal logs and states, and no waiting client.
+// A cluster is quiescent when it has one leader, identical logs and states, and no waiting client.
 #pragma once
 
 #include <string>
@@ -7,9 +7,9 @@
 
 namespace snowflk::sim {
 
-/// Why the cluster is not quiescent yet; empty: it is.
+/// Returns the reason the cluster is not yet quiescent, or an empty string if it is.
 std::string why_not_quiescent(const World& world);
-/// The same, whatever the clients do.
+/// Like why_not_quiescent(), but ignores the clients.
 std::string why_nodes_not_quiescent(const World& world);
 
 }  // namespace snowflk::sim

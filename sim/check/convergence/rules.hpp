@@ -1,5 +1,5 @@
-// What a system with its own storage adds to the convergence test of Raft. The defaults describe
-// nodes that never lose data.
+// Hooks through which a system with its own storage extends the generic Raft convergence check. The
+// defaults suit nodes that never lose data.
 #pragma once
 
 #include <string>
@@ -9,11 +9,11 @@
 
 namespace snowflk::sim {
 
-/// Why a node refuses to take part.
+/// Why a node refuses to participate in the cluster.
 struct RefusalCause {
-  std::string reason;               // in the node's words
-  std::vector<DiskDamage> damages;  // injected at the place that it names
-  bool is_divergence = false;       // An injected change of a state explains it.
+  std::string reason;               // as reported by the node
+  std::vector<DiskDamage> damages;  // corruption injected at the reported location
+  bool is_divergence = false;       // true if injected state divergence is the cause
 };
 
 class ConvergenceRules : public Polymorphic {
@@ -21,36 +21,36 @@ class ConvergenceRules : public Polymorphic {
   [[nodiscard]] virtual bool refuses(const World& /*world*/, NodeId /*node*/) const {
     return false;
   }
-  /// REQUIRES: the node refuses.
+  /// REQUIRES: refuses(world, node).
   [[nodiscard]] virtual RefusalCause refusal(const World& /*world*/, NodeId /*node*/) const {
     return {};
   }
-  // These two say why the cluster is not quiescent, or return an empty string.
-  /// Asked of every node, before its log is compared with the leader's.
+  // The next two hooks return the reason the cluster is not quiescent, or an empty string.
+  /// Called for every node before its log is compared with the leader's.
   [[nodiscard]] virtual std::string pending_work(const World& /*world*/, NodeId /*node*/,
                                                  NodeId /*leader*/) const {
     return {};
   }
-  /// Asked of each participant whose log equals the leader's.
+  /// Called for each participant whose log matches the leader's.
   [[nodiscard]] virtual std::string state_difference(const World& /*world*/, NodeId /*node*/,
                                                      NodeId /*leader*/) const {
     return {};
   }
-  /// What an operator does while the cluster is not quiescent. False: there is a violation.
+  /// Simulates operator actions while waiting for quiescence. Returns false on a violation.
   virtual bool intervene(scenario::RunState& /*run*/) const { return true; }
 
-  /// Whether the leader would accept a request of this follower.
+  /// Returns true if the leader would accept a request from follower `node`.
   [[nodiscard]] virtual bool is_known_to_leader(const World& /*world*/, NodeId /*node*/,
                                                 NodeId /*leader*/) const {
     return true;
   }
-  /// A sum that changes when a node restarts after a repair.
+  /// A counter that changes whenever a node restarts after a repair.
   [[nodiscard]] virtual u64 repair_count(const World& /*world*/) const { return 0; }
   [[nodiscard]] virtual bool reads_lost_value(const World& /*world*/,
                                               const Clients::FinalRead& /*read*/) const {
     return false;
   }
-  /// How much later a read is refused if a busy leader has dropped the request for its index.
+  /// How long a read takes to fail if an overloaded leader drops its ReadIndex request.
   [[nodiscard]] virtual Duration dropped_read_delay(const World& world) const {
     return world.options().node.request_timeout;
   }

@@ -36,7 +36,7 @@ Finding ReadRound::check(const World& world) const {
   const auto read = unanswered_read(world);
   if (!read) return std::nullopt;
   return violation_of("serving",
-                      fmt::format("the cluster was at rest, but n{} did not answer operation {}",
+                      fmt::format("the cluster was quiescent, but n{} did not answer operation {}",
                                   read->node.value, read->operation.value + 1));
 }
 
@@ -47,9 +47,10 @@ bool ReadRound::was_disturbed(const World& world) const {
 
 Finding check_failed_write(const World& world, NodeId node, VirtualTime limit) {
   if (world.now() < limit) return std::nullopt;
-  return violation_of("serving",
-                      fmt::format("{} after the healing, n{} takes part but accepts no write",
-                                  print(world.options().converge_within), node.value));
+  return violation_of(
+      "serving",
+      fmt::format("{} after the faults were healed, n{} participates but accepts no write",
+                  print(world.options().converge_within), node.value));
 }
 
 }  // namespace snowflk::sim

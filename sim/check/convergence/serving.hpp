@@ -1,5 +1,5 @@
-// The property `serving`: a quiescent cluster answers reads, and each node that takes part accepts
-// writes.
+// Checks the `serving` property: a quiescent cluster answers reads, and every participant accepts
+// writes. Does not verify the replies' contents, or availability while faults are active.
 #pragma once
 
 #include "sim/base/step_view.hpp"
@@ -7,14 +7,14 @@
 
 namespace snowflk::sim {
 
-/// Checks one round of final reads. It is made when the round begins.
+/// Checks one round of final reads. Construct it when the round begins.
 class ReadRound {
  public:
   explicit ReadRound(const World& world);
 
   /// REQUIRES: the cluster is quiescent again.
   [[nodiscard]] Finding check(const World& world) const;
-  /// Whether an election or a repair may have cost a read its answer.
+  /// Returns true if an election or a repair during the round could explain an unanswered read.
   [[nodiscard]] bool was_disturbed(const World& world) const;
 
  private:
@@ -25,7 +25,7 @@ class ReadRound {
   u64 incarnations_;
 };
 
-/// Checks a write that `node` has not accepted. It may do so until `limit`.
+/// Call when `node` has rejected a write. That is tolerated until `limit`, and a violation after.
 Finding check_failed_write(const World& world, NodeId node, VirtualTime limit);
 
 }  // namespace snowflk::sim

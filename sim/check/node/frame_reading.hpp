@@ -1,5 +1,6 @@
-// A node refuses damaged frames and those of distant versions. It accepts those of neighbouring
-// versions, and skips a kind that it does not know without closing the stream.
+// Checks frame validation. A node must reject corrupt frames and frames whose protocol version
+// differs from its own by more than one. It must accept adjacent versions, and skip an unknown
+// frame kind without closing the stream. Does not verify how accepted frames are handled.
 #pragma once
 
 #include "sim/base/record.hpp"

@@ -24,7 +24,7 @@ Finding SpinningNode::observe(const StepView& view) {
     return spins(view, "took in " + std::to_string(activity.inputs) + " inputs in 10 ms");
   }
 
-  // One merge may follow another at once, and each goes through all keys.
+  // A finished merge counts as progress: merges can run back to back, and each scans all keys.
   for_each_event(view, [&](const node::FilesMerged&) { activity.wakes = 0; });
   if (!view.woken_in_vain) return std::nullopt;
   if (view.task && std::exchange(activity.task, *view.task) != *view.task) activity.wakes = 0;

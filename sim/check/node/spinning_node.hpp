@@ -1,9 +1,8 @@
-// Finds a node that is busy without progress: it asks again and again for a deadline that has
-// passed, or it is stepped without end while hardly any time passes. On a real machine that would
-// keep a core at 100 % for ever.
+// Detects livelock: a node that keeps requesting a timer deadline that has already passed, or that
+// is stepped endlessly while almost no time passes. A real server would spin at 100% CPU.
 //
-// In a simulation time is data, so such a run would go on and might even pass. This check makes it
-// a liveness violation.
+// Steps cost no virtual time, so such a run could otherwise continue and even pass. This checker
+// reports it as a liveness violation. It does not detect an infinite loop within one step.
 #pragma once
 
 #include <vector>
@@ -14,11 +13,11 @@ namespace snowflk::sim {
 
 class SpinningNode {
  public:
-  /// A node with endless work also asks for past deadlines, but it applies something each time.
-  /// This many wake-ups without progress within kWindow mean that the node spins.
+  /// A node is spinning if it wakes more often than this within kWindow without making progress. A
+  /// node that is merely busy also requests immediate wake-ups, but applies something each time.
   static constexpr u64 kWakesMax = 1000;
   static constexpr Duration kWindow = milliseconds(10);
-  /// When a pause or a jam ends, a node gets many inputs at once, but fewer than this in kWindow.
+  /// Limit on inputs per kWindow. It exceeds the burst that follows a pause or a clogged link.
   static constexpr u64 kInputsMax = 100'000;
 
   Finding observe(const StepView& view);
@@ -26,13 +25,13 @@ class SpinningNode {
  private:
   struct Activity {
     Instant instant;
-    u64 inputs = 0;  // since `instant`
-    Instant window;  // when it began
-    u64 wakes = 0;   // since then, without anything applied
+    u64 inputs = 0;  // inputs received since `instant`
+    Instant window;  // start of the current wake-up window
+    u64 wakes = 0;   // wake-ups without progress in that window
     LogIndex applied;
     u64 task = 0;
   };
-  std::vector<Activity> nodes_;  // by id - 1
+  std::vector<Activity> nodes_;  // indexed by node id - 1
 };
 
 }  // namespace snowflk::sim

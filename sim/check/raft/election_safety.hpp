@@ -1,4 +1,6 @@
-// "Election Safety: at most one leader can be elected in a given term." (Figure 3)
+// "Election Safety: at most one leader can be elected in a given term." (Raft paper, Figure 3)
+//
+// Relies on BecameLeader events. Does not verify that the leader had a quorum; Refinement does.
 #pragma once
 
 #include "sim/base/flat_map.hpp"
@@ -9,7 +11,8 @@ namespace snowflk::sim {
 class ElectionSafety {
  public:
   ElectionSafety() = default;
-  /// `may_lead_again`: one node may lead a term twice, as Figure 3 allows. core/raft never does.
+  /// If `may_lead_again` is set, the same node may be elected twice in one term. Figure 3 allows
+  /// that, although core/raft never does it.
   explicit ElectionSafety(bool may_lead_again) : may_lead_again_(may_lead_again) {}
 
   Finding observe(const StepView& view);

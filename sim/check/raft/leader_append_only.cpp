@@ -44,7 +44,7 @@ Finding LeaderAppendOnly::check_log(const StepView& view, const Leading& before)
     return violation(view, before.term,
                      "lost entry " + std::to_string(before.last_index.value) + " of its log");
   }
-  const bool known = before.last_term != Term{};  // unknown in the step of its election
+  const bool known = before.last_term != Term{};  // not yet recorded in the election step
   if (known && view.log->term_at(before.last_index) != before.last_term) {
     return violation(view, before.term,
                      "overwrote entry " + std::to_string(before.last_index.value) + " of term " +

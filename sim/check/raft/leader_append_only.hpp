@@ -1,5 +1,7 @@
-// "Leader Append-Only: a leader never overwrites or deletes entries in its log; it only appends
-// new entries." (Figure 3)
+// "Leader Append-Only: a leader never overwrites or deletes entries in its log; it only appends new
+// entries." (Raft paper, Figure 3)
+//
+// Watches truncation events and the last entry. Does not compare earlier entries or payloads.
 #pragma once
 
 #include "sim/base/flat_map.hpp"
@@ -12,7 +14,7 @@ class LeaderAppendOnly {
   Finding observe(const StepView& view);
 
  private:
-  /// How the log of a leader ended after the leader's last step.
+  /// A leader's term and last log entry after its previous step.
   struct Leading {
     Term term;
     LogIndex last_index;

@@ -20,7 +20,7 @@ Finding LeaderCompleteness::observe(const StepView& view) {
 
 void LeaderCompleteness::committed(const StepView& view, LogIndex commit_index) {
   const auto leads = leading_.find(view.node);
-  if (leads == leading_.end() || view.log == nullptr) return;  // a follower only learns of commits
+  if (leads == leading_.end() || view.log == nullptr) return;  // only leaders commit entries
   if (commit_index > view.log->last_index()) return;
   Committed& last = last_committed_[leads->second];
   if (commit_index < last.index) return;

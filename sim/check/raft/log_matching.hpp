@@ -1,9 +1,9 @@
 // "Log Matching: if two logs contain an entry with the same index and term, then the logs are
 // identical in all entries up through the given index." (Figure 3)
 //
-// Checked when an entry is appended: all nodes that have an entry with this index and term must
-// have the same previous entry. By induction, all earlier entries are the same too. So the cost
-// depends on the number of appended entries, not on the length of the logs.
+// Checked on append: all nodes that have an entry with this index and term must agree on the
+// previous entry's term. By induction all earlier entries match too, so the cost is constant per
+// appended entry. Payloads are not compared until an entry is applied.
 #pragma once
 
 #include <vector>
@@ -17,16 +17,16 @@ class LogMatching {
   Finding observe(const StepView& view);
 
  private:
-  /// An entry that some node had, and what must be equal for every node that has it.
+  /// The attributes of an (index, term) entry on which all nodes must agree.
   struct Row {
     Term term;
     Term previous_term;
-    u64 payload_hash = 0;  // known once it was applied
-    NodeId node;           // the first node that had it
+    u64 payload_hash = 0;  // valid only if `applied`
+    NodeId node;           // first node seen with this entry
     u32 size = 0;
     raft::EntryKind kind = raft::EntryKind::none;
     bool applied = false;
-    u32 next = 0;  // another term at the same index; 0: none
+    u32 next = 0;  // next row with the same index and another term, or 0
   };
   Finding appended(const StepView& view, LogIndex first, LogIndex last);
   Finding entry(const StepView& view, LogIndex index);
@@ -34,7 +34,7 @@ class LogMatching {
   /// The row of (index, term). If there is none, adds one without a node.
   Row& row(LogIndex index, Term term);
 
-  std::vector<u32> heads_;  // by index: its first row; 0: none
+  std::vector<u32> heads_;  // first row for each log index, or 0
   std::vector<Row> rows_{Row{}};
 };
 

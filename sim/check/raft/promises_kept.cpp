@@ -51,13 +51,14 @@ Finding VoteOnce::voted(const StepView& view, Term term, NodeId candidate) {
 }
 
 Finding VoteOnce::started(const StepView& view) const {
-  if (view.began_anew) return std::nullopt;  // voted() still knows its earlier votes.
+  // The node has a new disk. voted() still catches a second vote in the same term.
+  if (view.began_anew) return std::nullopt;
   const auto later = candidates_.upper_bound(Vote{.node = view.node, .term = Term{UINT64_MAX}});
   if (later == candidates_.begin()) return std::nullopt;
   const auto& [vote, candidate] = *std::prev(later);
   if (vote.node != view.node || view.term > vote.term) return std::nullopt;
-  // A node that cannot prove whom it voted for counts the vote as its own. That helps no candidate:
-  // the node itself only stands in later terms.
+  // A node that cannot recover its vote records a vote for itself. That is safe because it only
+  // campaigns in later terms.
   const bool keeps = view.voted_for == candidate || view.voted_for == view.node;
   if (view.term == vote.term && keeps) return std::nullopt;
   return violation_of("vote_once",
@@ -66,7 +67,7 @@ Finding VoteOnce::started(const StepView& view) const {
                           std::to_string(vote.term.value) + ", which it had already sent");
 }
 
-// ---- Echoes of read rounds --------------------------------------------------------------------
+// ---- ReadIndex round replies ------------------------------------------------------------------
 
 Finding echoes_own_term(const StepView& view) {
   for (const node::Send& send : view.sends) {
@@ -96,8 +97,8 @@ Finding AcknowledgedEntries::observe(const StepView& view) {
   for (const node::Send& send : view.sends) {
     if (peek_kind(send.frame) != wire::kKindOf<raft::AppendEntriesReply>) continue;
     const auto reply = fields_in<raft::AppendEntriesReply>(send.frame);
-    // A reply to an earlier leader may have been held back. It says nothing about what a later
-    // leader has changed in the log since. Within one term a follower's log only grows.
+    // Ignore delayed replies to an earlier leader: a later leader may have overwritten those
+    // entries since. Within one term, acknowledged entries stay in the log.
     if (!reply || !reply->success || reply->term != view.term) continue;
     promised(view, reply->match_index);
   }
@@ -118,8 +119,9 @@ void AcknowledgedEntries::truncated(NodeId node, LogIndex from) {
   if (terms.size() >= from.value) terms.resize(from.value - 1);
 }
 
-/// The node lacks the last entry of a leader's snapshot, so what its log has from there on is not
-/// committed. What it has before is in the snapshot, if it was committed.
+/// Installing a snapshot may discard acknowledged entries. The node lacks the snapshot's last
+/// entry, so its entries from that index on are uncommitted, and the committed entries before it
+/// are in the snapshot.
 void AcknowledgedEntries::received(NodeId node, const node::SnapshotReceived& event) {
   received_.try_emplace(node, event.index);
 }

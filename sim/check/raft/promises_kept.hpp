@@ -1,10 +1,9 @@
-// What a node has said of its stored state must still be true after every crash.
+// Checks that the persistent state a node has reported to its peers survives every crash.
 //
-// Messages carry two such promises (Figure 2: "Updated on stable storage before responding to
-// RPCs"): a vote, which a node gives to one candidate per term, and an acknowledgement that its log
-// equals the leader's up to an index. This check trusts no event. It reads the frames that leave
-// the node, and compares them with those of earlier incarnations and with the log that the node
-// recovers from its disk.
+// Two kinds of message imply durable state (Figure 2: "Updated on stable storage before responding
+// to RPCs"): a vote, and a successful AppendEntries reply. These checkers decode the frames that a
+// node sends and compare them with frames sent before earlier crashes and with the state it
+// recovers. They do not detect a missing fsync unless a crash actually loses the data.
 #pragma once
 
 #include <map>
@@ -19,13 +18,14 @@ namespace snowflk::sim {
 /// The term and the candidate, if the message carries a vote.
 std::optional<std::pair<Term, NodeId>> vote_in(const node::Send& send, NodeId sender);
 
-/// Votes: a node votes for one candidate per term, over all its incarnations. After a restart it
-/// still knows the last vote that it has sent.
+/// Checks that a node votes for at most one candidate per term, even across restarts, and that it
+/// recovers the last vote it sent.
 class VoteOnce {
  public:
   Finding observe(const StepView& view);
-  /// The frames of a user's Raft cannot be read. So its vote counts as given once it sends anything
-  /// to the candidate, or as a candidate to anybody, while no write is under way.
+  /// Variant for a user-supplied Raft, whose messages are opaque. A vote counts as cast once the
+  /// node, with no write in flight, sends anything to the candidate (or to any peer, if it is the
+  /// candidate itself).
   Finding observe_user_raft(const StepView& view);
 
  private:
@@ -37,15 +37,14 @@ class VoteOnce {
     Term term;
     friend auto operator<=>(const Vote&, const Vote&) = default;
   };
-  std::map<Vote, NodeId> candidates_;  // by vote that was sent
+  std::map<Vote, NodeId> candidates_;  // the candidate that each sent vote was for
 };
 
-/// Thesis §6.4: a node confirms only the leader of its own term. Otherwise a leader that was
-/// deposed could answer reads with old data.
+/// Checks that a node never acknowledges a ReadIndex round from an older term (Raft thesis §6.4).
+/// Otherwise a deposed leader could serve stale reads.
 Finding echoes_own_term(const StepView& view);
 
-/// Entries: after a restart a node's log still has all entries that it has acknowledged to a
-/// leader.
+/// Checks that a restarted node still has every entry that it acknowledged to a leader.
 class AcknowledgedEntries {
  public:
   Finding observe(const StepView& view);
@@ -56,8 +55,8 @@ class AcknowledgedEntries {
   void received(NodeId node, const node::SnapshotReceived& event);
   Finding started(const StepView& view);
 
-  FlatMap<NodeId, std::vector<Term>> terms_;  // of acknowledged entries; index 1 first
-  FlatMap<NodeId, LogIndex> received_;        // the last entry of a leader's snapshot
+  FlatMap<NodeId, std::vector<Term>> terms_;  // terms of the acknowledged entries, from index 1
+  FlatMap<NodeId, LogIndex> received_;        // last index of a snapshot received from the leader
 };
 
 }  // namespace snowflk::sim

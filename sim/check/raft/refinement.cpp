@@ -18,7 +18,7 @@ using spec::TermRuns;
 
 [[gnu::cold]] std::string number(auto quantity) { return std::to_string(quantity.value); }
 
-/// The specification has no pre-candidates: a node that asks for pre-votes still follows.
+/// The specification has no pre-candidate role, so a pre-candidate maps to a follower.
 spec::Role role_of(const StepView& view) {
   switch (view.role) {
     case raft::Role::follower:
@@ -31,9 +31,10 @@ spec::Role role_of(const StepView& view) {
 
 struct KeyEvents {
   bool started = false;
-  bool refused = false;  // the received frame: damaged, from a stranger, or impossible
-  LogIndex restored;     // the entry of the snapshot that the node has started from; 0: none
-  LogIndex received;     // the same of a leader's snapshot that has come; 0: none
+  // the received frame was rejected: corrupt, invalid or from an unknown node
+  bool refused = false;
+  LogIndex restored;  // last index of the snapshot the node started from, or 0
+  LogIndex received;  // last index of a snapshot received from the leader, or 0
 };
 
 KeyEvents key_events_of(const StepView& view) {
@@ -63,14 +64,14 @@ spec::Config config_of(const raft::Configuration& members) {
   return config;
 }
 
-/// Reads one step of one server as actions.
+/// Maps one step of a node to specification actions and applies them to its spec::Server.
 class Reading {
  public:
   Reading(const StepView& view, Server& server, spec::Configs& configs, std::vector<Term>& terms,
           ActionListener* listener)
       : view_(view), server_(server), configs_(configs), terms_(terms), listener_(listener) {}
 
-  /// `installed`: the node starts from a leader's snapshot, not from its own log.
+  /// `installed` is true if the node starts from a leader's snapshot rather than its own log.
   void start(bool first, bool installed);
   void hear();
   void act();
@@ -80,7 +81,7 @@ class Reading {
   [[nodiscard]] const Objection& objection() const { return objection_; }
 
  private:
-  /// Reports an action that was allowed, or keeps the objection to it.
+  /// Reports an allowed action to the listener, or records why its guard failed.
   void take(Action action, NodeId peer, Objection&& why) {
     check(std::move(why));
     if (!objection_ && listener_ != nullptr) listener_->taken(view_, action, peer, server_);
@@ -92,7 +93,7 @@ class Reading {
     if (why && !objection_) objection_ = std::move(why);
   }
 
-  /// The received message. If its term is newer, the server first updates its own.
+  /// Decodes the received message, first applying UpdateTerm if its term is newer.
   template <class T>
   std::optional<T> heard();
   void hear_request_vote(const std::optional<raft::RequestVote>& request);
@@ -135,7 +136,7 @@ void Reading::start(bool first, bool installed) {
   if (installed) return take(Action::restart, NodeId{}, server_.install(stable));
   if (!first) return take(Action::restart, NodeId{}, server_.restart(stable));
   server_.init(stable);
-  for (const raft::Configured& entry : view_.log->configurations()) {  // A script may give some.
+  for (const raft::Configured& entry : view_.log->configurations()) {  // preloaded by a script
     configs_.try_emplace({.term = view_.log->term_at(entry.index), .index = entry.index},
                          config_of(entry.configuration));
   }
@@ -144,14 +145,14 @@ void Reading::start(bool first, bool installed) {
 
 // ---- Received messages ------------------------------------------------------------------------
 
-/// Nothing if the node has ignored the message: a node that hears from a leader ignores vote
-/// requests of newer terms (thesis §4.2.3).
+/// Returns nullopt if the node ignored the message. For example, a node in contact with a leader
+/// ignores vote requests for newer terms (thesis §4.2.3).
 template <class T>
 std::optional<T> Reading::heard() {
   auto message = fields_in<T>(view_.heard);
   if (!message) return std::nullopt;
   if constexpr (std::is_same_v<T, raft::PreVoteReply>) {
-    if (message->vote_granted) return std::nullopt;  // its term is only a proposed one
+    if (message->vote_granted) return std::nullopt;  // a granted pre-vote carries a future term
   }
   const bool newer = message->term > server_.current_term();
   if (newer && view_.term < message->term) return std::nullopt;
@@ -174,7 +175,7 @@ void Reading::hear() {
           [&](std::type_identity<raft::RequestVoteReply>) { hear_request_vote_reply(); },
           [&](std::type_identity<wire::AppendEntriesView>) { hear_append_entries(); },
           [&](std::type_identity<raft::AppendEntriesReply>) { hear_append_entries_reply(); },
-          [](std::type_identity<raft::PreVote>) {},  // Its term is not yet its sender's.
+          [](std::type_identity<raft::PreVote>) {},  // A pre-vote never updates the term.
           [&]<class T>(std::type_identity<T>) {
             if constexpr (requires(T message) { message.term; }) heard<T>();
           },
@@ -191,7 +192,7 @@ void Reading::hear_request_vote(const std::optional<raft::RequestVote>& request)
     return take(Action::handle_request_vote_request, candidate, server_.grant_vote(candidate, end));
   }
   const bool free_to_vote = server_.voted_for().nobody() || server_.voted_for() == candidate;
-  // A refusal changes nothing, and neither does a request that comes twice.
+  // Neither a denied vote nor a duplicate request changes any state.
   if (votes || !of_this_term || !free_to_vote || end < server_.log_end()) {
     take(Action::handle_request_vote_request, candidate, std::nullopt);
   }
@@ -213,8 +214,8 @@ void Reading::hear_append_entries() {
        server_.append(append_of(view_.heard_from, *message), view_.commit));
 }
 
-/// How many entries the node took: all of them, unless it lacked room. Counts those that its log
-/// has now.
+/// Counts the message's entries that are now in the node's log. A node that is out of space may
+/// accept only a prefix.
 u32 Reading::entries_taken(const raft::AppendEntries& message) const {
   u32 taken = 0;
   while (taken < terms_.size() &&
@@ -249,7 +250,8 @@ bool Reading::was_elected() const {
   return elected;
 }
 
-/// The leader has first committed what it could by the configuration before.
+/// Maps an appended configuration entry. Any commit index advance that the previous configuration
+/// allows is applied first.
 void Reading::reconfigure(const raft::Configured& entry) {
   const LogIndex commit = std::min(view_.commit, server_.quorum_index());
   if (commit > server_.commit_index() && server_.term_at(commit) == server_.current_term()) {
@@ -274,7 +276,7 @@ void Reading::act() {
   if (was_elected() && server_.role() != spec::Role::leader) {
     take(Action::become_leader, NodeId{}, server_.become_leader());
   }
-  // Appending must leave the earlier entries unchanged. Equal ends alone could hide that.
+  // Appending must not change earlier entries. Comparing only the final log ends would miss that.
   if (!view_.log->contains(server_.last_index(), server_.last_term()) &&
       server_.last_index() < view_.log->last_index()) {
     object("overwrote entry " + number(server_.last_index()) + " of term " +
@@ -320,8 +322,8 @@ void Reading::compare(bool log_changed) {
                   number(end.term) + ", but it should end with entry " +
                   number(server_.last_index()) + " of term " + number(server_.last_term()));
   }
-  // By the rules, only the newest runs can change. has_its_runs() compares the others, a few in
-  // each quiet step, because a long simulation has a run for each leader.
+  // Normally only the newest runs of equal terms change. A long simulation has one run per leader,
+  // so `has_its_runs()` compares the older ones incrementally during idle steps.
   constexpr std::size_t kRunsCompared = 8;
   const auto runs = server_.runs();
   for (const TermRuns::Run& run :
@@ -372,8 +374,8 @@ void Reading::say(const node::Send& send) {
   }
 }
 
-/// Whether the log's runs match the specification. Each step compares a few of them, in turn,
-/// until all were `compared` since the log last changed.
+/// Compares the next few runs of equal terms with the log, round-robin, until all have been
+/// compared since the log last changed. Returns false on a mismatch.
 bool has_its_runs(const raft::Log& log, std::span<const TermRuns::Run> runs, std::size_t& next,
                   std::size_t& compared) {
   constexpr std::size_t kRunsAStep = 4;
@@ -385,8 +387,8 @@ bool has_its_runs(const raft::Log& log, std::span<const TermRuns::Run> runs, std
   return true;
 }
 
-/// Whether nothing was received or sent and nothing has changed. Most steps serve the disk or a
-/// client.
+/// Returns true if the step involved no message and changed no Raft state. This is the common case,
+/// since most steps handle disk or client I/O.
 bool is_quiet(const StepView& view, const Server& server) {
   return view.heard.empty() && view.sends.empty() && view.term == server.current_term() &&
          view.voted_for == server.voted_for() && view.commit == server.commit_index() &&
@@ -408,11 +410,11 @@ Finding Refinement::observe(const StepView& view, ActionListener* listener) {
   NodeState& node = nodes_[view.node.value - 1];
   const KeyEvents events = view.events.empty() ? KeyEvents{} : key_events_of(view);
   if (node.received == LogIndex{}) node.received = events.received;
-  // The node is booting, or this step was its last. Then its changes are not durable, and no
-  // message mentions them.
+  // The node is booting or stopped in this step. In the latter case its changes are not durable and
+  // no message reveals them.
   if (view.log == nullptr) return std::nullopt;
   view.note_checked("refinement");
-  // Only the log of one Raft counts its changes reliably.
+  // The log's change counter is reliable only within a single raft::Raft instance.
   bool log_changed = std::exchange(node.log_changes, view.log->changes()) != view.log->changes() ||
                      events.started || view.raft == nullptr;
   if (log_changed) node.runs_compared = 0;

@@ -1,12 +1,14 @@
-// Refinement: each step of a node must be one that the specification of Raft (spec/server.hpp)
-// allows, as one action or as a few in a row.
+// Refinement checker: every step of a node must correspond to a sequence of actions that the
+// executable Raft specification (spec/server.hpp) allows.
 //
-// Owns how a step is read as actions: first the message that the node received, then what it did on
-// its own. It also checks that the messages which the node sends are true. It trusts only four
-// kinds of events: that the node has started, perhaps from a snapshot, has refused a message, or
-// has become leader. All else comes from the node's variables after the step and from the frames
-// that it receives and sends. The content of a configuration is taken from the leader that appends
-// it, so every other node must come to the same. The cost depends on what has changed.
+// A step maps to the action for the received message, if any, followed by the node's spontaneous
+// actions. Outgoing messages must be consistent with the specification's state. The checker trusts
+// the node's trace events only for startup, snapshots, rejected messages and becoming leader. It
+// infers everything else from the node's variables after the step and from the frames in and out. A
+// configuration is taken from the leader that appends it, and all other nodes must agree with it.
+// The cost is proportional to what changed.
+//
+// Does not verify liveness, timing, pre-votes, reads or entry payloads.
 #pragma once
 
 #include <vector>
@@ -16,22 +18,22 @@
 
 namespace snowflk::sim {
 
-/// Is called after each action.
+/// Receives each specification action that a step maps to.
 class ActionListener {
  public:
   ActionListener() = default;
   ActionListener(const ActionListener&) = delete;
   ActionListener& operator=(const ActionListener&) = delete;
   virtual ~ActionListener() = default;
-  /// `peer`: the sender of the message that caused the action; nobody: no message did.
+  /// `peer` sent the message that triggered the action. It is NodeId{} for a spontaneous action.
   virtual void taken(const StepView& view, spec::Action action, NodeId peer,
                      const spec::Server& server) = 0;
 };
 
 class Refinement {
  public:
-  /// `servers`: how many there are. `founders`: as for spec::Server. REQUIRES: 1 <= servers <=
-  /// spec::kServersMax.
+  /// Tracks `servers` nodes, of which the first `founders` are initial voters (0 means all).
+  /// REQUIRES: 1 <= servers <= spec::kServersMax.
   explicit Refinement(u32 servers = 3, u32 founders = 0);
 
   /// `listener` may be null.
@@ -44,15 +46,15 @@ class Refinement {
   struct NodeState {
     spec::Server server;
     bool has_started = false;
-    LogIndex received{};  // the last entry of a leader's snapshot, from which it may start next
-    std::size_t next_run = 0;  // the run of its log to compare first in a quiet step
+    LogIndex received{};       // last index of a received snapshot that is awaiting installation
+    std::size_t next_run = 0;  // next run of equal terms to compare in an idle step
     std::size_t runs_compared = 0;
     u64 log_changes = 0;
   };
   u32 founders_;
   std::vector<NodeState> nodes_;
   spec::Configs configs_;
-  std::vector<Term> terms_;  // the terms of a message's entries; reused
+  std::vector<Term> terms_;  // scratch: the terms of a message's entries
 };
 
 }  // namespace snowflk::sim

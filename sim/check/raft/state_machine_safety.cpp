@@ -22,7 +22,7 @@ Finding StateMachineSafety::observe(const StepView& view) {
       [&](const node::Restored& event) { keep_first(restored(view, event.index)); },
       [&](const raft::CommitAdvanced& event) {
         keep_first(committed(view, event.commit_index));
-        // The node has stopped in this step: its log is gone, but the entries count.
+        // The node stopped in this step, so its log is unavailable, but the commit still happened.
         if (view.log == nullptr) progress_[view.node].commit_index = event.commit_index;
       },
       [&](const node::Applied& event) { keep_first(applied(view, event)); },
@@ -40,7 +40,7 @@ Finding StateMachineSafety::started(const StepView& view, const node::Started& s
   return committed(view, started.commit_index);
 }
 
-/// A snapshot stands for all entries up to its own, which are committed.
+/// Checks that a restored snapshot covers only committed entries.
 Finding StateMachineSafety::restored(const StepView& view, LogIndex index) {
   Progress& progress = progress_[view.node];
   progress.applied_index = index;

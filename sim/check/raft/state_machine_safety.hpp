@@ -1,9 +1,10 @@
 // "State Machine Safety: if a server has applied a log entry at a given index to its state machine,
 // no other server will ever apply a different log entry for the same index." (Figure 3)
 //
-// This holds across restarts too: a server that applies its log again counts as another server. The
-// check also covers what the property rests on: the commit index never decreases, entries are
-// applied in order and only once they are committed, and each committed index has one entry.
+// This must hold across restarts too, when a server reapplies its log. Also checks the supporting
+// invariants: the commit index never decreases, entries are applied in order and only once
+// committed, and each committed index has one entry. Does not verify the resulting state or the
+// contents of snapshots.
 #pragma once
 
 #include <vector>
@@ -19,12 +20,12 @@ class StateMachineSafety {
 
  private:
   struct Entry {
-    Term term;  // zero: unknown
+    Term term;  // 0 if unknown
     u64 payload_hash = 0;
     NodeId committed_by;
-    NodeId applied_by;  // nobody: not applied
+    NodeId applied_by;  // NodeId{} if not yet applied
   };
-  /// How far one incarnation is.
+  /// A node's commit and apply progress since its last restart.
   struct Progress {
     LogIndex commit_index;
     LogIndex applied_index;

@@ -17,7 +17,7 @@ namespace {
 
 u32 bit(NodeId node) { return 1U << (node.value - 1); }
 
-/// "2 of 5"; while joint, "2 of 3 new and 1 of 3 old".
+/// Formats a quorum count: "2 of 5", or "2 of 3 new and 1 of 3 old" in a joint configuration.
 [[gnu::cold]] std::string share_text(u32 servers, const Config& config) {
   const auto of = [&](u32 set) {
     return std::to_string(std::popcount(servers & set)) + " of " +
@@ -87,10 +87,10 @@ Objection Server::reconfigure(Term term, const Config& next, bool singly) {
 Objection Server::wrong_successor(const Config& next, bool singly) const {
   if (config_.outgoing != 0) {
     if (next.voters == config_.voters && next.outgoing == 0) return std::nullopt;
-    return "left a joint configuration for another than its new one";
+    return "left a joint configuration for a configuration other than its new one";
   }
   if ((next.voters & ~(config_.voters | config_.learners)) != 0) {
-    return "made a server a voter that was no learner";
+    return "promoted a server that was not a learner";
   }
   const bool is_direct = std::popcount(next.voters ^ config_.voters) <= (singly ? 1 : 0);
   if (next.outgoing == config_.voters || (next.outgoing == 0 && is_direct)) return std::nullopt;
@@ -114,7 +114,7 @@ void Server::init(const Stable& stable) {
 Objection Server::restart(const Stable& stable) {
   if (auto why = restart_hard_state(stable)) return why;
   if (auto why = restart_log(stable)) return why;
-  // A disk may hide the newest commitIndex at one start, and show it at a later one.
+  // A faulty disk may hide the newest commitIndex at one restart and return it at a later one.
   newest_commit_index_ = std::max(newest_commit_index_, commit_index_);
   if (stable.commit_index > newest_commit_index_) {
     return "restarted with commitIndex " + number(stable.commit_index) +
@@ -125,7 +125,7 @@ Objection Server::restart(const Stable& stable) {
 }
 
 Objection Server::install(const Stable& stable) {
-  // A server with a damaged log hears of a later term only by the snapshot.
+  // A server with a corrupt log may first learn of a newer term from the snapshot.
   if (!stable.log.empty() && stable.log.back() > current_term_) {
     static_cast<void>(update_term(stable.log.back()));
   }
@@ -160,8 +160,8 @@ Objection Server::restart_hard_state(const Stable& stable) const {
     return "restarted without its vote for node " + number(voted) + " in term " +
            number(stable.current_term) + ", which it had already sent";
   }
-  // A server that cannot prove whom it voted for counts the vote as its own. That helps no
-  // candidate: the server itself only stands in later terms.
+  // A server that cannot recover its vote records a vote for itself. That is safe because it only
+  // campaigns in later terms.
   if (stable.voted_for.nobody() || stable.voted_for == self_ || stable.voted_for == voted) {
     return std::nullopt;
   }
@@ -431,7 +431,7 @@ Objection Server::sends_match(Term term, LogIndex match) {
   return std::nullopt;
 }
 
-/// Everything that led to the current log up to `match` is durable.
+/// Records that the log up to `match` is durable, including any truncations within that range.
 void Server::note_durable(LogIndex match) {
   reported_match_ = std::max(reported_match_, std::min(match, last_index()));
   std::erase_if(truncations_, [&](const Truncation& some) { return some.from <= match; });

@@ -1,23 +1,21 @@
-// One server of an executable specification of Raft: its variables, and every action with its
-// guard.
+// An executable specification of one Raft server: its variables and its guarded actions.
 //
-// Written from Figure 2 and from the TLA+ specification in Ongaro's dissertation (appendix B), not
-// from the core; the names are those of the TLA+. An action whose guard holds changes the
-// variables. Otherwise it changes nothing and says why the server may not take it. The TLA+ is more
-// abstract than a server with a disk can be, and has no snapshots, so four actions differ:
-// - Restart may bring back any state between the one that the server has last reported and its
-//   latest one, because unreported state need not be durable. A vote that the server cannot prove
-//   counts as its own.
-// - Install: a server may replace its log by that of a snapshot.
-// - StepDown: a leader or a candidate may stop at any time. That does not weaken safety.
-// - HandleAppendEntries takes as many entries as there is room for, beginning with the first.
+// Written from Figure 2 and the TLA+ specification in Ongaro's dissertation (appendix B),
+// independently of core/raft, and using the TLA+ names. An action updates the variables if its
+// guard holds, and otherwise returns the reason it is not enabled. The TLA+ has no asynchronous
+// disk and no snapshots, so four actions differ:
+// - Restart may recover any state between the last one revealed in a message and the latest one,
+//   because unrevealed state need not be durable. A server that cannot recover its vote records a
+//   vote for itself.
+// - Install: a server may replace its log with a snapshot.
+// - StepDown: a leader or candidate may become a follower at any time, which is always safe.
+// - HandleAppendEntries may accept only a prefix of the entries if space is short.
 //
-// Reconfigure is from chapter 4 of the thesis, and from §6 of the paper: a leader appends an entry
-// with a configuration, and each server uses the latest one in its log.
+// Reconfigure follows chapter 4 of the thesis and §6 of the paper: a leader appends a configuration
+// entry, and each server uses the latest configuration in its log.
 //
-// A pre-vote changes no variable, so it is not an action. `messages` is not kept: a server may
-// repeat any message that it has sent. That covers a network that loses, duplicates and delays
-// messages.
+// A pre-vote changes no variable, so it is not an action. The `messages` variable is omitted: a
+// server may resend any earlier message, which models loss, duplication and delay.
 #pragma once
 
 #include <array>
@@ -77,7 +75,7 @@ constexpr std::string_view name_of(Action action) {
   return "?";
 }
 
-/// Why an action or a message is not allowed, worded to follow "node 2". Nothing: it is allowed.
+/// Why an action or message is not allowed, phrased to follow "node 2". nullopt if it is allowed.
 using Objection = std::optional<std::string>;
 
 inline constexpr std::size_t kServersMax = 9;
@@ -89,20 +87,20 @@ struct LogEnd {
   friend auto operator<=>(const LogEnd&, const LogEnd&) = default;
 };
 
-/// Sets of servers, as bits: id - 1.
+/// A cluster configuration. Each field is a bitmask in which bit id - 1 represents a server.
 struct Config {
   u32 voters = 0;
-  u32 outgoing = 0;  // not 0: the configuration is joint
+  u32 outgoing = 0;  // the old voters; nonzero only in a joint configuration
   u32 learners = 0;
 
   /// Whether `servers` are a majority of the voters, and of the outgoing ones.
   [[nodiscard]] bool is_quorum(u32 servers) const;
   friend bool operator==(const Config&, const Config&) = default;
 };
-/// All that leaders have appended. An entry is named by its term and its index.
+/// Every configuration that any leader has appended, keyed by its entry's term and index.
 using Configs = std::map<LogEnd, Config>;
 
-/// An AppendEntries message, with the terms of those entries that the server took.
+/// An AppendEntries message. `entries` holds the terms of the entries that the server accepted.
 struct Append {
   NodeId from;
   LogIndex prev_index;
@@ -121,8 +119,8 @@ struct Stable {
 
 class Server {
  public:
-  /// Begins in the state of Init. REQUIRES: 1 <= self <= servers <= kServersMax. The first
-  /// `founders` servers are the voters; 0: all.
+  /// Starts in the Init state, with the first `founders` servers as voters (0 means all).
+  /// REQUIRES: 1 <= self <= servers <= kServersMax.
   Server(NodeId self, u32 servers, u32 founders = 0);
 
   // ---- Variables -----------------------------------------------------------------------------
@@ -139,7 +137,7 @@ class Server {
   [[nodiscard]] LogEnd log_end() const { return {.term = last_term(), .index = last_index()}; }
   /// The log as runs of equal terms.
   [[nodiscard]] std::span<const TermRuns::Run> runs() const { return runs_.runs(); }
-  [[nodiscard]] u32 votes_granted() const { return votes_granted_; }  // bit id - 1
+  [[nodiscard]] u32 votes_granted() const { return votes_granted_; }  // bitmask, as in Config
   [[nodiscard]] LogIndex match_index(NodeId of) const { return match_index_[of.value - 1]; }
   [[nodiscard]] bool has_entry(LogIndex index, Term term) const {
     return index <= last_index() && term_at(index) == term;
@@ -148,7 +146,7 @@ class Server {
   [[nodiscard]] const Config& config() const { return config_; }
   /// Finds the latest of `configs` in the log. To be called after each change of the log.
   void use_latest(const Configs& configs);
-  /// The highest index that a leader knows on a quorum.
+  /// The highest index that this leader knows to be replicated on a quorum.
   [[nodiscard]] LogIndex quorum_index() const;
 
   // ---- Actions -------------------------------------------------------------------------------
@@ -167,7 +165,8 @@ class Server {
   Objection count_vote(NodeId voter);
   Objection become_leader();
   Objection client_request(Term term);
-  /// The leader appends an entry with `next`. `singly`: one voter may change without a joint step.
+  /// The leader appends the configuration `next`. If `singly` is set, it may add or remove one
+  /// voter without joint consensus.
   Objection reconfigure(Term term, const Config& next, bool singly);
   /// Handles an AppendEntries of the current term. `commit` is the server's commitIndex afterwards.
   Objection append(const Append& append, LogIndex commit);
@@ -177,13 +176,13 @@ class Server {
   void step_down();
 
   // ---- Sent messages ----------------------------------------------------------------------------
-  // A message may leave late, but it must have been true when it was made.
+  // A message may be sent late, but must match the server's state when it was created.
 
   Objection sends_candidacy(Term term, const LogEnd& end);
   Objection sends_vote(Term term, NodeId candidate);
   Objection sends_entries(Term term, const Append& append);
   Objection sends_match(Term term, LogIndex match);
-  /// Any message of `term` says that the server durably knows this term.
+  /// Sending any message in `term` implies that the server has persisted that term.
   Objection sends_term(Term term);
 
  private:
@@ -194,11 +193,12 @@ class Server {
     std::vector<Term> taken;
   };
 
-  /// A leadership. Its messages may leave late, but may only say what was known while it lasted.
+  /// A term in which this server was leader. Messages from that term may be sent late, but must
+  /// match the state it had as leader.
   struct Leadership {
     bool is_over = false;
-    TermRuns log;           // when it ended
-    LogIndex commit_index;  // likewise
+    TermRuns log;           // the log when leadership ended
+    LogIndex commit_index;  // the commit index when leadership ended
   };
 
   [[nodiscard]] u32 holders_of(LogIndex index) const;
@@ -228,16 +228,16 @@ class Server {
   u32 votes_granted_ = 0;
   std::array<LogIndex, kServersMax> match_index_{};
 
-  // What it may say, by term. There are few elections, so maps are fast enough.
+  // Per-term history for validating sent messages. Elections are rare, so maps are fast enough.
   std::map<Term, LogEnd> candidacies_;
   std::map<Term, NodeId> votes_;
-  std::map<Term, LogIndex> matches_;  // up to here its log equals the leader's
+  std::map<Term, LogIndex> matches_;  // highest index known to match that term's leader
   std::map<Term, Leadership> leaderships_;
 
-  // What it has reported in messages, so that it must survive a crash.
+  // State that the server has revealed in messages, which must therefore survive a crash.
   Term reported_term_;
   Term reported_vote_;       // the latest term in which it has reported its vote
-  LogIndex reported_match_;  // for the current log
+  LogIndex reported_match_;  // highest acknowledged index in the current log
   std::vector<Truncation> truncations_;
 };
 

@@ -1,4 +1,4 @@
-// The terms of a log as runs of equal terms: the few places where a term begins and ends.
+// A run-length encoding of the terms in a log: the first and last index of each term.
 //
 // Terms never decrease along a log, so two logs with equal runs are equal. Runs are cheap to keep
 // when the log itself is gone, and cheap to compare after every step.

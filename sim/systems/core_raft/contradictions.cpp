@@ -23,7 +23,7 @@ std::string_view words_of(raft::Contradiction contradiction) {
     case raft::Contradiction::answers_what_was_not_asked:
       return "it answers a request that was never made";
     case raft::Contradiction::leaps_in_terms:
-      return "its term is further ahead than elections can have led";
+      return "its term is further ahead than elections can explain";
   }
   return "?";
 }

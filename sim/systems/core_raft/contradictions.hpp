@@ -1,7 +1,7 @@
-// A node refuses messages that cannot be true (core/raft/contradiction.cpp). The nodes of
-// a simulated cluster send none. So each refusal shows that the sender, or the node that refuses,
-// has broken one of Figure 3's properties. Impossible messages come only from the simulated network
-// (sim/base/impossible.hpp), and each of these must be refused.
+// A node rejects messages that no correct peer could have sent (core/raft/contradiction.cpp). This
+// checker verifies that it rejects every such message that the simulator injects
+// (sim/base/impossible.hpp), and no others: rejecting a genuine message means that the sender or
+// the receiver has violated a Raft invariant. Corrupt frames are checked separately.
 #pragma once
 
 #include "sim/base/step_view.hpp"

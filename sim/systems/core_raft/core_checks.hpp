@@ -1,4 +1,5 @@
-// The checkers for core/raft. A full node runs its own between these groups.
+// The checkers specific to core/raft, in addition to the generic RaftChecks. They are split into
+// groups so that the full node's checkers can run in between.
 #pragma once
 
 #include "sim/check/raft/refinement.hpp"
@@ -29,7 +30,7 @@ class CoreRaftChecks : public RaftChecks {
   AcknowledgedEntries acknowledged_entries_;
   PreVoteRules pre_vote_rules_;
   CommitRestriction commit_restriction_;
-  // It runs last: it finds most of what the others find, but their messages name the broken rule.
+  // Runs last. It catches most of what the others catch, but their messages are more specific.
   Refinement refinement_;
 
  private:

@@ -1,4 +1,4 @@
-// Chooses the steps after which a check tries something on a copy of the node.
+// Samples the steps after which a checker runs a probe, i.e. an experiment on a copy of the node.
 #pragma once
 
 #include "core/node/node.hpp"
@@ -6,8 +6,9 @@
 
 namespace snowflk::sim {
 
-/// The time decides, so a recorded schedule is checked at the same steps as its run. A large node
-/// is copied less often, so the cost of a step does not grow with the data. REQUIRES: a full node.
+/// Selects about one step in `one_in`, and fewer for large nodes so that the copying cost per step
+/// stays constant. The choice is a hash of the time, so replaying a recorded schedule probes the
+/// same steps. REQUIRES: a full node.
 inline bool is_drawn_for_copy(const StepView& view, u64 one_in) {
   constexpr u64 kRowsPerCopy = 1024;
   const u64 drawn = mix64(static_cast<u64>(view.at.value) + view.node.value);

@@ -2,10 +2,10 @@
 // vote to candidate: convert to candidate" (Figure 2, followers); and of candidates: "If election
 // timeout elapses: start new election".
 //
-// A node that does not wait loses no entry, but it competes with the candidate that it has just
-// voted for. If messages are slow, elections then never end. So after a node has heard from its
-// leader, has voted, or has asked for votes, it must wait for at least the shortest election
-// timeout, measured by its own clock.
+// Property "election_patience": after hearing from its leader, granting a vote or requesting votes,
+// a node waits at least the minimum election timeout (on its own clock) before it starts a
+// pre-vote. Campaigning early is safe, but on a slow network it can prevent any election from
+// finishing. Does not verify that a node campaigns at all; see `StandsAtTimeout`.
 #pragma once
 
 #include <optional>
@@ -19,7 +19,7 @@ class ElectionPatience {
  public:
   explicit ElectionPatience(Duration timeout_min) : timeout_min_(timeout_min) {}
 
-  /// `leader_heard`: hears_leader(view).
+  /// `leader_heard` is the result of `hears_leader(view)`.
   Finding observe(const StepView& view, bool leader_heard);
 
  private:
@@ -33,7 +33,8 @@ class ElectionPatience {
   [[nodiscard]] Finding asks_for_votes(const StepView& view) const;
 
   Duration timeout_min_;
-  std::vector<std::optional<Since>> nodes_;  // by id - 1; empty: nothing happened since it started
+  // Last timer reset since each node started, indexed by id - 1.
+  std::vector<std::optional<Since>> nodes_;
 };
 
 }  // namespace snowflk::sim

@@ -14,7 +14,7 @@ namespace {
 bool majority_has(const StepView& view, LogIndex index) {
   const raft::Raft* raft = view.raft;
   if (raft == nullptr || raft->role() != raft::Role::leader) return true;  // it has stepped down
-  // Another configuration may have followed the commit. Then `refinement` checks it.
+  // If the configuration changed after the commit in this step, leave the check to Refinement.
   if (raft->configuration_index() > index && has_event<raft::ConfigurationUsed>(view.events)) {
     return true;
   }
@@ -79,7 +79,7 @@ Finding WholeTermsSkipped::observe(const StepView& view) {
   const raft::Raft* raft = view.raft;
   if (raft == nullptr || raft->role() != raft::Role::leader) return std::nullopt;
   Finding finding = check(view);
-  // An install leads to a new probe, which may wait for its entries from the disk.
+  // A snapshot install starts a new probe, which may be delayed by reading entries from disk.
   if (peek_kind(view.heard) == wire::kKindOf<wire::InstallSnapshotReply>) {
     probes_.erase({.leader = view.node, .follower = view.heard_from});
   }
@@ -95,7 +95,7 @@ Finding WholeTermsSkipped::observe(const StepView& view) {
   return finding;
 }
 
-// Replies to older probes, and replies that a success has overtaken, change nothing.
+// Ignores replies to older probes and rejections that a later success has superseded.
 Finding WholeTermsSkipped::check(const StepView& view) const {
   if (peek_kind(view.heard) != wire::kKindOf<raft::AppendEntriesReply>) return std::nullopt;
   const auto probe = probes_.find({.leader = view.node, .follower = view.heard_from});
@@ -108,7 +108,7 @@ Finding WholeTermsSkipped::check(const StepView& view) const {
   const raft::Progress& progress = raft.progress(view.heard_from);
   const LogIndex refused = reply->match_index;
   if (refused != probe->second.prev || refused <= progress.match_index) return std::nullopt;
-  if (refused > raft.log().last_index()) return std::nullopt;  // answers no message of this term
+  if (refused > raft.log().last_index()) return std::nullopt;  // stale reply from an earlier term
   if (progress.state != raft::ProgressState::probe) return std::nullopt;
   view.note_checked("whole_terms_skipped");
   const LogIndex bound = std::max(reply->conflict_index, progress.match_index);

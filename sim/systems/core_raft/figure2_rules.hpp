@@ -1,6 +1,6 @@
-// Rules of Figure 2, and of the text beside it. Breaking one leads to a violation of Figure 3, or
-// to a cluster that stands still, but only much later: few runs last long enough to show two
-// leaders, a lost entry, or a log that is repaired one entry per message.
+// Direct checks of individual rules from Figure 2 and §5 of the Raft paper. Breaking one leads to a
+// safety violation or a stall only much later, and few runs last that long. These checkers fail at
+// the step that breaks the rule. They do not cover all of Figure 2; Refinement checks the rest.
 #pragma once
 
 #include "sim/base/flat_map.hpp"
@@ -9,7 +9,7 @@
 namespace snowflk::sim {
 
 /// §5.4.1: "the voter denies its vote if its own log is more up-to-date than that of the
-/// candidate." The candidate's claim is read from its frames.
+/// candidate." The candidate's last log entry is taken from its vote requests.
 class ElectionRestriction {
  public:
   Finding observe(const StepView& view);
@@ -42,8 +42,8 @@ class CommitRestriction {
 
 /// §5.3: "the leader can decrement nextIndex to bypass all of the conflicting entries in that term;
 /// one AppendEntries RPC will be required for each term with conflicting entries, rather than one
-/// RPC per entry." A follower that rejects a probe also says up to which entry the logs can agree.
-/// The leader must not probe above that entry next.
+/// RPC per entry." A rejection carries the highest index at which the logs can match. The leader's
+/// next probe must not be above that index.
 class WholeTermsSkipped {
  public:
   Finding observe(const StepView& view);
@@ -60,7 +60,7 @@ class WholeTermsSkipped {
   };
   [[nodiscard]] Finding check(const StepView& view) const;
 
-  FlatMap<Link, Probe> probes_;  // the last one sent
+  FlatMap<Link, Probe> probes_;  // last probe sent on each link
 };
 
 }  // namespace snowflk::sim

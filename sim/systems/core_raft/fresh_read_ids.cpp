@@ -8,7 +8,7 @@ namespace snowflk::sim {
 
 Finding FreshReadIds::observe(const StepView& view) {
   raft::ReadId& last = last_[view.node.value - 1];
-  // A new directory counts its incarnations from 1.
+  // Ids derive from the restart counter, which starts over in a new data directory.
   if (view.began_anew && has_event<node::Started>(view.events)) last = {};
   for (const node::Send& send : view.sends) {
     if (peek_kind(send.frame) != wire::kKindOf<raft::ReadIndex>) continue;

@@ -1,5 +1,5 @@
-// A node never asks for two read indexes under one id, not even after a restart. A late answer to
-// the first question would serve the second read with old data.
+// Checks that a node's ReadIndex request ids strictly increase, even across restarts. If an id were
+// reused, a delayed reply could cause a stale read. Ids are not compared across a disk replacement.
 #pragma once
 
 #include <array>
@@ -14,7 +14,7 @@ class FreshReadIds {
   Finding observe(const StepView& view);
 
  private:
-  std::array<raft::ReadId, kNodesMax> last_{};  // by id - 1
+  std::array<raft::ReadId, kNodesMax> last_{};  // indexed by node id - 1
 };
 
 }  // namespace snowflk::sim

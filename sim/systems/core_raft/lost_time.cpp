@@ -56,7 +56,7 @@ Finding PreVoteRules::observe(const StepView& view) {
         view.note_checked("pre_vote_first");
         if (election.term == state.asked && enough) return;
         finding = costs_time(view, "pre_vote_first",
-                             "started an election without the promises of a majority");
+                             "started an election without pre-votes from a majority");
       });
   if (!finding && !view.sends.empty()) finding = promised(view, state);
   const raft::Raft* raft = view.raft;
@@ -64,8 +64,9 @@ Finding PreVoteRules::observe(const StepView& view) {
   return finding;
 }
 
-/// Skips steps with events or with a reply to entries, because those may change the deadline too. A
-/// promise that waited for the disk leaves in a step that has neither.
+/// Checks a step that grants a pre-vote. Skips steps with events or an AppendEntries reply, which
+/// may legitimately move the timer. A grant that waited for the disk is sent in a step with
+/// neither.
 Finding PreVoteRules::promised(const StepView& view, const PreVoteState& before) const {
   const raft::Raft* raft = view.raft;
   if (raft == nullptr || !view.events.empty()) return std::nullopt;
@@ -81,12 +82,12 @@ Finding PreVoteRules::promised(const StepView& view, const PreVoteState& before)
   if (raft->options().leader_stickiness) view.note_checked("no_promise_by_a_leader");
   if (leads(raft) && raft->options().leader_stickiness) {
     return costs_time(view, "no_promise_by_a_leader",
-                      "leads, but promised its vote to another node");
+                      "is the leader, but granted a pre-vote to another node");
   }
   view.note_checked("promise_changes_nothing");
   if (raft->deadline() == before.deadline) return std::nullopt;
   return costs_time(view, "promise_changes_nothing",
-                    "delayed its own election because it promised its vote to another node");
+                    "delayed its own election because it granted a pre-vote to another node");
 }
 
 // ---- Match indexes ---------------------------------------------------------------------------

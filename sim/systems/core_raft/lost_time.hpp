@@ -1,6 +1,6 @@
-// Rules whose violation breaks no promise of Raft but costs time: needless elections, late
-// elections, commands that wait. A run that breaks one still converges, so they are checked in
-// every step.
+// Checks rules that affect availability rather than safety. Breaking one causes needless or late
+// elections, or delays commands. The cluster still converges, so only a per-step check notices.
+// These checkers do not measure latency itself.
 #pragma once
 
 #include <array>
@@ -10,21 +10,21 @@
 
 namespace snowflk::sim {
 
-/// One value per node, stored in place: it is used in every step and copied with every world.
+/// One value per node. A fixed array, since it is accessed every step and copied with the world.
 template <class T>
 using OfNodes = std::array<T, raft::kVotersMax>;
 
-/// Thesis §9.6: a node that finds no leader first asks whether it would get votes, and that changes
-/// no term. It needs the promises of a majority for this term, heard since it last asked. A leader
-/// promises no vote, and a promise does not postpone the election of the node that gives it.
+/// Checks Pre-Vote (thesis §9.6). A node starts an election only after a majority has granted its
+/// latest pre-vote. A leader grants no pre-votes, and granting one does not reset the election
+/// timer. In property names, a granted pre-vote is called a promise.
 class PreVoteRules {
  public:
   Finding observe(const StepView& view);
 
  private:
   struct PreVoteState {
-    Term asked;                 // the term of the newest pre-vote that it has started
-    u32 promised = 0;           // who has promised a vote in that term since then, as bits
+    Term asked;                 // term of the node's latest pre-vote round
+    u32 promised = 0;           // bitmask of the nodes that granted that pre-vote
     Instant deadline = kNever;  // Raft's deadline after the previous step
   };
   static void hear(const StepView& view, PreVoteState& state);
@@ -34,7 +34,7 @@ class PreVoteRules {
 };
 
 /// "matchIndex[]: index of highest log entry known to be replicated on server (... increases
-/// monotonically)" (Figure 2), within one leadership.
+/// monotonically)" (Figure 2). Checked within each term as leader.
 class MatchIndexRises {
  public:
   Finding observe(const StepView& view);

@@ -39,11 +39,13 @@ Finding StandsAtTimeout::observe(const StepView& view) {
   if (!was_passed_over || !view.heard.empty() || timer.stops || view.disk_reads) {
     return std::nullopt;
   }
-  if (has_event<node::Started>(view.events)) return std::nullopt;  // It was an earlier timer.
+  // The timer predates the restart.
+  if (has_event<node::Started>(view.events)) return std::nullopt;
   if (view.state != nullptr && !must_stand(*view.state, view.clock)) {
     return view.skip("stands_at_timeout", SkipReason::busy_node);
   }
-  return violation_in(view, "stands_at_timeout", "lets its election timer end, and does not stand");
+  return violation_in(view, "stands_at_timeout",
+                      "lets its election timer expire without campaigning");
 }
 
 }  // namespace snowflk::sim

@@ -1,4 +1,5 @@
-// When a node must start an election.
+// Property "stands_at_timeout": a node campaigns when its election timer expires. Does not verify
+// the length of the timeout.
 #pragma once
 
 #include <vector>
@@ -8,19 +9,19 @@
 
 namespace snowflk::sim {
 
-/// Figure 2 and thesis §4.2.2: a voter stands when its election timer ends, and so does a node
-/// whose removal is not committed. It is exempt while it stops, has promised a lease, lacks the
-/// entry that has admitted it, or has a disk that is full or busy.
+/// Applies to voters (Figure 2) and to nodes whose removal is uncommitted (thesis §4.2.2). A node
+/// is exempt if it is shutting down, is bound by a leader lease, lacks the entry that added it to
+/// the cluster, or has a full or busy disk.
 class StandsAtTimeout {
  public:
   Finding observe(const StepView& view);
 
  private:
   struct Timer {
-    Instant deadline = kNever;  // after the previous step
-    bool stops = false;         // the node was told to
+    Instant deadline = kNever;  // election timer after the previous step
+    bool stops = false;         // a shutdown was requested
   };
-  std::vector<Timer> nodes_;  // by id - 1
+  std::vector<Timer> nodes_;  // indexed by node id - 1
 };
 
 }  // namespace snowflk::sim

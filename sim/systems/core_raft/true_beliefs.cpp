@@ -17,7 +17,7 @@ Violation false_belief(const StepView& view, const char* rule, const std::string
                       rule);
 }
 
-/// Within the leader's term, the follower's log or snapshot has what the leader counts.
+/// A follower in the leader's term must durably have the entry at its match index.
 Finding check_match(const StepView& view, const Host& peer) {
   const raft::Raft* raft = peer.running ? peer.node->raft() : nullptr;
   if (raft == nullptr || raft->hard_state().current_term != view.term) return std::nullopt;
@@ -42,7 +42,8 @@ Finding check_believed_versions(const World& world, const StepView& view) {
   return std::nullopt;
 }
 
-/// A node opens its directory by this list after an install or a repair.
+/// The node's file list must be accurate: it is used to reopen the store after a snapshot install
+/// or a repair.
 Finding check_listing(const StepView& view, const Disk& disk) {
   if (!view.state->disk_is_settled() || disk.counters().ordered_errors != 0) return std::nullopt;
   for (const auto& [file, size] : view.state->files()) {
@@ -51,7 +52,7 @@ Finding check_listing(const StepView& view, const Disk& disk) {
   return std::nullopt;
 }
 
-/// Operators are alerted by this, and peers are told.
+/// A false disk-full report would alert operators and mislead peers.
 bool claims_full_disk_wrongly(const StepView& view, const Disk& disk) {
   if (view.state == nullptr || disk.counters().no_space + disk.counters().ordered_errors != 0) {
     return false;

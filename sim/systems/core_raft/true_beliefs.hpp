@@ -1,4 +1,6 @@
-// What a node believes of the others and of its own disk is true, before it acts on it.
+// Compares a node's bookkeeping with the simulator's ground truth: its peers' match indexes and
+// protocol versions, its list of files, and whether its disk is full. Detects only overstatements,
+// not information that is merely out of date.
 #pragma once
 
 #include "sim/base/step_view.hpp"

@@ -2,9 +2,9 @@
 // current leader, it does not update its term or grant its vote" (thesis §4.2.3, disruptive
 // servers); nor does the leader itself.
 //
-// Otherwise a late request, or one from a server that was cut off, could depose a leader that
-// serves its majority. Nothing would be lost, but no client would be served until there is a new
-// leader.
+// Without this rule (leader stickiness), a delayed request or one from a partitioned server could
+// depose a healthy leader and cause a needless outage. Vote requests that are part of a leadership
+// transfer are not checked.
 #pragma once
 
 #include <vector>
@@ -17,22 +17,22 @@ class UndisturbedLeader {
  public:
   explicit UndisturbedLeader(Duration timeout_min) : timeout_min_(timeout_min) {}
 
-  /// `leader_heard`: hears_leader(view).
+  /// `leader_heard` is the result of `hears_leader(view)`.
   Finding observe(const StepView& view, bool leader_heard);
 
  private:
-  /// What is known since the node was started.
+  /// Per-node state, reset on restart.
   struct Server {
     Term term{};
     bool leads = false;
-    bool heard = false;  // from the leader of that term
-    Instant heard_at{};  // by its own clock
+    bool heard = false;  // has heard from the leader of `term`
+    Instant heard_at{};  // on the node's own clock
   };
 
   [[nodiscard]] Finding check(const StepView& view, const Server& before) const;
 
   Duration timeout_min_;
-  std::vector<Server> servers_;  // by id - 1
+  std::vector<Server> servers_;  // indexed by node id - 1
 };
 
 }  // namespace snowflk::sim

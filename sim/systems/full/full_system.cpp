@@ -1,4 +1,4 @@
-// The system of full nodes: the whole core, as the server runs it.
+// The System implementation for full nodes, which run the same core as the real server.
 #include <algorithm>
 
 #include "core/node/membership/versions.hpp"
@@ -29,8 +29,8 @@ bool is_new_cluster_spared(const World& world) {
          std::ranges::none_of(world.lives().hosts(), uses_it);
 }
 
-/// Whether the cluster could heal after damage to a disk. It could not while it is new
-/// (FaultOptions::spares_new_cluster), or too small to do without the disks that may be damaged.
+/// Returns true if the cluster could recover from disk corruption. It cannot while it is still
+/// forming (FaultOptions::spares_new_cluster), or if the fault-free disks are not a majority.
 bool may_be_damaged(const World& world) {
   if (is_new_cluster_spared(world)) return false;
   if (world.options().faults.change_every == Duration{0} || world.options().safety_only) {
@@ -120,12 +120,13 @@ class FullSystem final : public System {
   [[nodiscard]] std::string unsupported_scope(const Scope& scope) const override {
     std::string why = System::unsupported_scope(scope);
     if (!why.empty() || !scope.limits_size()) return why;
-    return "--nodes needs a Raft of yours or protocol nodes; for whole nodes, write a scenario "
+    return "--nodes needs your own Raft or Raft-only nodes (--mode protocol); for full nodes, "
+           "write a scenario "
            "with \"swarm\": true and \"nodes\"";
   }
   [[nodiscard]] std::string unsupported_key(std::string_view key) const override {
     if (key == "snapshot") return {};
-    return key.starts_with("nodes") ? "this key needs protocol nodes" : kKeyNeedsUserCode;
+    return key.starts_with("nodes") ? "this key needs Raft-only nodes" : kKeyNeedsUserCode;
   }
   [[nodiscard]] bool prepare_script(scenario::RunState& run) const override {
     return run.scenario->compacted.empty() ? System::prepare_script(run)
@@ -135,10 +136,10 @@ class FullSystem final : public System {
                                           NodeId node) const override {
     const bool is_recorded = run.scenario->recorded;
     if (const auto* compact = step.args_if<scenario::CompactArgs>()) {
-      // A recording repeats the input, whatever came of it.
+      // A recorded schedule replays the input even if it has no effect.
       return is_recorded ? "" : why_no_compaction(run, *compact, node);
     }
-    // Without some of its steps, a schedule may give a node another directory than it had.
+    // Shrinking a schedule can change the directory id that a node ends up with.
     const bool is_wrong =
         is_recorded && adds_wrong_directory(run.world, step.args<scenario::RequestArgs>().words());
     return is_wrong ? "the node that is to be added has another directory" : "";

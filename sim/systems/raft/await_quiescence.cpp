@@ -17,7 +17,7 @@ std::string why_not_converged(const RunState& run) {
 }
 
 bool await_quiescence(RunState& run, VirtualTime limit) {
-  // why_not_quiescent() looks at every node and log, which costs too much to do after each event.
+  // Poll, because why_not_quiescent() inspects every node and is too slow to call after each event.
   constexpr Duration kPause = milliseconds(20);
   while (!why_not_converged(run).empty()) {
     const bool possible = majority_is_possible(run.world);
@@ -42,10 +42,11 @@ bool has_certificate(RunState& run) {
     run.excuse = print(certificate);
     run.say(run.excuse);
   } else if (run.world.options().safety_only) {
-    run.say(fmt::format("no majority takes part, which is allowed beyond the bounds: {}", *why));
+    run.say(fmt::format("no majority participates, which is allowed outside the fault model: {}",
+                        *why));
   } else {
     run.fail(ViolationKind::liveness, "convergence",
-             fmt::format("no majority takes part, and the damage does not explain it: {}", *why));
+             fmt::format("no majority participates, and the damage does not explain it: {}", *why));
     run.violation->rule = "no-majority";
   }
   return !run.violation;
@@ -58,9 +59,9 @@ void report_quiescence(RunState& run) {
   const u32 core = core_size(run.world);
   const std::string whose =
       core == run.world.member_ids().size() ? "all" : fmt::format("the other {}", core);
-  run.say(fmt::format("all is at rest: {} leads term {}, {} logs end at {} and are committed",
-                      run.bindings.print(leader), raft.term.value, whose,
-                      raft.log->last_index().value));
+  run.say(fmt::format(
+      "the cluster is quiescent: {} leads term {}, {} logs end at {} and are committed",
+      run.bindings.print(leader), raft.term.value, whose, raft.log->last_index().value));
 }
 
 }  // namespace snowflk::sim::scenario

@@ -1,4 +1,4 @@
-// Waits until a healed cluster is quiescent, and reports how that has ended.
+// Waits for a cluster to become quiescent after its faults are healed, and reports the outcome.
 #pragma once
 
 #include <string>
@@ -7,14 +7,14 @@
 
 namespace snowflk::sim::scenario {
 
-/// As why_not_quiescent(), but the script's proposals need their answers too.
+/// Like why_not_quiescent(), but also requires replies to the script's proposals.
 std::string why_not_converged(const RunState& run);
-/// Runs until the cluster is quiescent, or cannot be. False: there is a violation.
+/// Runs until the cluster is quiescent or has lost its quorum. Returns false on a violation.
 bool await_quiescence(RunState& run, VirtualTime limit);
-/// For a cluster in which no majority takes part. False: nothing proves that none can, and the run
-/// is not beyond the bounds.
+/// Call when no majority participates. Reports a violation and returns false unless a Certificate
+/// justifies the lost quorum or the run exceeds the fault model.
 bool has_certificate(RunState& run);
-/// REQUIRES: the cluster is quiescent.
+/// Adds the cluster's final state to the story. REQUIRES: the cluster is quiescent.
 void report_quiescence(RunState& run);
 
 }  // namespace snowflk::sim::scenario

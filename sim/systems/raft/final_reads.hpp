@@ -1,18 +1,16 @@
-// The probe that reads each key once more.
+// Reads every key once more at the end of a run.
 #pragma once
 
 #include "sim/scenario/run/run_state.hpp"
 
 namespace snowflk::sim::scenario {
 
-/// The cluster is quiescent, so each node that takes part must answer a read. The reads are
-/// repeated
-/// - if they began soon after the healing: a node that had heard no heartbeat for a while may still
-///   ask for an election;
-/// - if a node had not yet heard the leader, as right after an install;
-/// - if the leader changes: its disk may keep a fault, and then it must step down;
-/// - if one of them has found damage, which was repaired.
-/// False: there is a violation.
+/// Checks that every participant of a quiescent cluster answers reads. Returns false on a
+/// violation. A round with an unanswered read is retried if:
+/// - it began soon after the faults were healed, when an old election timer may still fire;
+/// - a node had not yet heard from the leader, e.g. right after a snapshot install;
+/// - the leader changed, e.g. because it has a permanent disk fault;
+/// - a read found corruption and triggered a repair.
 bool final_reads(RunState& run, VirtualTime limit);
 
 }  // namespace snowflk::sim::scenario

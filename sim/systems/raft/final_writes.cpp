@@ -13,7 +13,7 @@
 namespace snowflk::sim::scenario {
 namespace {
 
-/// The outcome of a write that a new client sends to `node`.
+/// Sends a write to `node` from a new client and waits for the outcome.
 Outcome try_to_write(RunState& run, NodeId node) {
   constexpr Duration kPause = milliseconds(20);
   const std::string value = run.bindings.print(node);

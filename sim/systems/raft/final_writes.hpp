@@ -1,16 +1,16 @@
-// The probes that write to a healed cluster.
-// A function that returns false has given the run a violation.
+// Checks that a cluster accepts writes after its faults are healed. Each function returns false on
+// a violation.
 #pragma once
 
 #include "sim/scenario/run/run_state.hpp"
 
 namespace snowflk::sim::scenario {
 
-/// If nodes were left out, each of the others must take a write in the end. A write may fail first:
-/// it can be the one that shows that the leader's disk does not work.
+/// If some nodes have permanent faults, each other node must eventually accept a write. Early
+/// attempts may fail, since a write may be what reveals that the leader's disk is broken.
 bool serves_writes(RunState& run, VirtualTime limit);
-/// Waits until a leader has committed a new write, and the cluster is quiescent under it. A Raft
-/// without no-ops needs that write to commit the entries of earlier terms.
+/// Waits until the current leader has committed a new write and the cluster is quiescent. A Raft
+/// that appends no no-op on election needs that write to commit entries from earlier terms.
 bool settles_after_write(RunState& run, VirtualTime limit, bool reports_retry);
 
 }  // namespace snowflk::sim::scenario

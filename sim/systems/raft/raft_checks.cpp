@@ -15,7 +15,7 @@ RaftChecks::RaftChecks(const WorldOptions& options, ElectionSafety election_safe
   }
 }
 
-// Causes come before their effects: two leaders, then two logs, then two states.
+// Ordered so that the root cause is reported: two leaders lead to diverging logs and then states.
 void RaftChecks::check_figure3(const StepView& view) {
   keep(election_safety_.observe(view));
   keep(leader_completeness_.observe(view));

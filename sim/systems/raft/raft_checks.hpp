@@ -1,4 +1,6 @@
-// The checkers for any Raft: Figure 3 of the paper, and the history against the committed log.
+// The checkers that apply to any Raft implementation: the safety properties in Figure 3 of the
+// paper, and linearizability of the client history. They rely only on a node's events and log, so
+// they also work on user-supplied Rafts. Liveness is checked separately (await_quiescence.hpp).
 #pragma once
 
 #include "sim/check/checks.hpp"
@@ -36,7 +38,7 @@ class RaftChecks : public Checks {
   StateMachineSafety state_machine_safety_;
 };
 
-/// REQUIRES: they are RaftChecks.
+/// REQUIRES: `checks` is a RaftChecks.
 inline const CommittedLog& committed_log_of(const Checks& checks) {
   return dynamic_cast<const RaftChecks&>(checks).committed_log();
 }

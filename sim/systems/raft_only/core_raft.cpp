@@ -86,7 +86,8 @@ void CoreRaft::settle(const LightStep& step, Registers& registers) {
   raft_.check_invariants();
 }
 
-// Changes come first, in this order. Messages that depend on them wait until all are durable.
+// Persists hard state, truncation and new entries in that order. Messages that depend on them are
+// held until all are durable.
 void CoreRaft::execute(const LightStep& step, const wire::AppendEntriesView* received) {
   if (raft_.hard_state() != written_) {
     written_ = raft_.hard_state();

@@ -1,5 +1,6 @@
-// One incarnation of core/raft in a light node, with the durability gate and the frames that a
-// server uses.
+// Drives core/raft inside a LightNode (a node without a storage engine), from one boot to the next
+// crash. Uses the real server's wire format and its durability gate, which holds messages back
+// until the state they depend on is synced.
 #pragma once
 
 #include <vector>
@@ -17,26 +18,27 @@ class CoreRaft {
   void on_frame(const LightStep& step, const node::FrameReceived& input);
   void on_deadline(const LightStep& step);
   void campaign(const LightStep& step);
-  /// REQUIRES: it leads.
+  /// REQUIRES: this node is the leader.
   void propose(const LightStep& step, Bytes command);
-  /// Nothing: it knows no leader.
+  /// Starts a ReadIndex read. Returns nullopt if no leader is known.
   std::optional<raft::ReadId> read(const LightStep& step);
-  /// Ends each step: the messages whose state is durable leave, and reads get their outcomes.
+  /// Call at the end of each step. Sends the messages whose state is now durable and completes
+  /// reads.
   void settle(const LightStep& step, Registers& registers);
 
   [[nodiscard]] Instant deadline() const { return raft_.deadline(); }
   [[nodiscard]] const raft::Raft& raft() const { return raft_; }
 
  private:
-  /// `received`: the AppendEntries that Raft was given, if any.
+  /// Executes Raft's output. `received` is the AppendEntries message just processed, if any.
   void execute(const LightStep& step, const wire::AppendEntriesView* received = nullptr);
   void transmit(const LightStep& step, const raft::Outgoing& message);
 
   raft::Raft raft_;
   raft::HardState written_;
   node::DurabilityGate gate_;
-  raft::ReadId last_read_;
-  // These are reused from step to step.
+  raft::ReadId last_read_;  // node id (8 bits), restart count (24 bits), sequence (32 bits)
+  // Scratch buffers, reused across steps.
   raft::Output out_;
   std::vector<raft::ReadOutcome> outcomes_;
   std::vector<raft::EntryInfo> infos_;

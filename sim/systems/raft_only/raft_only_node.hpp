@@ -1,4 +1,4 @@
-// A light node that runs core/raft.
+// A Raft-only node: core/raft with in-memory registers instead of the storage engine.
 #pragma once
 
 #include "sim/systems/light/light_node.hpp"

@@ -1,4 +1,5 @@
-// The system of Raft-only nodes: core/raft without the storage engine.
+// The System implementation for Raft-only nodes (--mode protocol). Without the storage engine,
+// these simulate much faster than full nodes.
 #include "sim/check/convergence/participants.hpp"
 #include "sim/systems/core_raft/core_checks.hpp"
 #include "sim/systems/light/light_system.hpp"
@@ -13,8 +14,8 @@ namespace {
 
 bool core_raft_serves(scenario::RunState& run, VirtualTime limit) {
   const WorldOptions& options = run.world.options();
-  // Logs can be equal while election timers still run from before the healing. A write resets them,
-  // and so does a round of heartbeats.
+  // The logs can match while election timers from before the faults were healed are still running.
+  // A write or a round of heartbeats resets them.
   const bool is_quiescent =
       anybody_is_left_out(run.world)
           ? settles_after_write(run, limit, false)
@@ -50,7 +51,7 @@ class RaftOnlySystem final : public LightSystem {
   [[nodiscard]] std::string unsupported_command(std::span<const std::string_view> words,
                                                 const AnyProtocol* /*user_code*/) const override {
     if (register_call_in(encoded(words))) return {};
-    return "a protocol node takes only GET key and SET key value";
+    return "a Raft-only node accepts only GET key and SET key value";
   }
 };
 

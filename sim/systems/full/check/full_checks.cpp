@@ -37,7 +37,8 @@
 namespace snowflk::sim {
 namespace {
 
-/// A world has so few kinds of power cuts that the end of its shrunk schedule can try them all.
+/// Number of power-loss probe variants per world. Kept small so that all of them can be tried at
+/// the end of a shrunk schedule. A variant's remainders modulo 2 and 3 select the extra probes.
 constexpr u64 kPowerCutDraws = 6;
 
 class FullChecks final : public CoreRaftChecks {
@@ -84,7 +85,7 @@ class FullChecks final : public CoreRaftChecks {
   ModelAgrees model_agrees_;
   LogEndRecorded log_end_recorded_;
   RareSteps rare_steps_;
-  std::set<NodeId> only_voters_;  // Each of these has been the only voter at some time.
+  std::set<NodeId> only_voters_;  // nodes that have ever been the only voter
   u32 power_probes_ppm_;
 };
 
@@ -191,9 +192,9 @@ Finding FullChecks::compare_keydirs(const World& world, const PlainRun& plain) {
     }
     checked().note("keydir_matches_map");
     const Instant now{world.now().value};
-    // If the world has tampered with a key, the convergence test checks that key.
+    // A key that the simulator has tampered with is left to the convergence check.
     const std::string_view spared = any_has_diverged(world) ? kPlantedKey : std::string_view{};
-    // A node may have lost a value while it was the only voter.
+    // A sole voter may have lost a value and passed the damage marker on in a snapshot.
     const bool inherits = std::ranges::any_of(only_voters_, [&](NodeId other) {
       return other != id && was_corrupted(world.host(other));
     });

@@ -20,7 +20,8 @@
 namespace snowflk::sim::scenario {
 namespace {
 
-/// The members announce their versions on streams, which may take a while to recover.
+/// Waits for the cluster to adopt the newest state machine version. Members announce their versions
+/// over streams, which may take a while to reconnect.
 bool switches_type(RunState& run, VirtualTime limit) {
   const World& world = run.world;
   if (world.options().safety_only || core_size(world) != world.member_ids().size()) return true;
@@ -33,8 +34,8 @@ bool switches_type(RunState& run, VirtualTime limit) {
   return !run.violation && await_quiescence(run, limit);
 }
 
-/// A healthy cluster wastes nothing. Damaged disks, left-out nodes, diverged states and a segment
-/// for each entry may cost more.
+/// The resource bounds that the probes check assume a healthy cluster. They do not hold with
+/// corrupt disks, permanent faults, diverged state or one segment per entry.
 std::optional<SkipReason> reason_to_skip_probes(const RunState& run) {
   const World& world = run.world;
   if (world.options().safety_only) return SkipReason::beyond_bounds;
@@ -71,7 +72,7 @@ bool full_nodes_converge(RunState& run, VirtualTime limit) {
                         node.value > founders_of(run.world.options());
     return is_new && waits_for_replacement(run.world, node);
   };
-  // An older copy may have learned only now what it is, and a node may have been added only now.
+  // Repeat for nodes that only just detected a rolled-back directory or were only just added.
   if (std::ranges::any_of(run.world.nodes(), waits_as_copy)) {
     if (!admit_new_directories(run, limit) || !await_quiescence(run, limit)) return false;
   }
@@ -84,8 +85,8 @@ bool full_nodes_converge(RunState& run, VirtualTime limit) {
     if (!final_reads(run, limit)) return false;
   }
   if (run.world.options().safety_only && !why_not_converged(run).empty()) {
-    run.say(
-        fmt::format("not at rest, which is allowed beyond the bounds: {}", why_not_converged(run)));
+    run.say(fmt::format("not quiescent, which is allowed outside the fault model: {}",
+                        why_not_converged(run)));
   } else if (majority_is_possible(run.world)) {
     report_quiescence(run);
   }

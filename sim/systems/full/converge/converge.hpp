@@ -1,18 +1,19 @@
-// The convergence test of full nodes: there must be one leader, equal logs, and answers for all
-// clients.
+// The liveness check for full nodes: once the faults are healed, the cluster must converge to one
+// leader and identical logs, and answer all clients.
 //
-// Some nodes may not take part. A node that found corruption refuses; with repairs, it must come
-// back once a leader can give it a snapshot. Nodes that the healing leaves out keep their fault. If
-// these are fewer than half, the others must converge and serve. If not, a certificate must prove
-// that no majority is possible (sim/check/convergence/certificate.hpp), and only safety is checked.
-// In a run beyond the fault model (safety_only) the cluster may converge, but need not.
+// Two kinds of node are exempt: those with a permanent fault, and those that refuse to run after
+// detecting corruption. If repairs are enabled, the latter must rejoin once a leader can send them
+// a snapshot. As long as the exempt nodes are a minority, the rest must converge and serve
+// requests. Otherwise a certificate must prove that the quorum is lost
+// (sim/check/convergence/certificate.hpp), and only safety is checked. Convergence is not required
+// of a run that exceeds the fault model (`safety_only`).
 #pragma once
 
 #include "sim/scenario/run/run_state.hpp"
 
 namespace snowflk::sim::scenario {
 
-/// False: there is a violation.
+/// Runs the healed cluster until it converges or `limit` passes. Returns false on a violation.
 bool full_nodes_converge(RunState& run, VirtualTime limit);
 
 }  // namespace snowflk::sim::scenario

@@ -24,7 +24,7 @@ bool any_needs_snapshot(const World& world, NodeId leader) {
   });
 }
 
-/// A minority, so that the others continue serving.
+/// Selects the diverged nodes to stop, always leaving a majority running.
 std::vector<NodeId> nodes_to_stop(const World& world, NodeId leader) {
   // Nodes that wait for a snapshot may agree with each other, but cannot outvote their leader.
   const bool may_be_outvoted = world.members().holds_for_majority(

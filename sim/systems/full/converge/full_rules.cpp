@@ -16,7 +16,7 @@
 namespace snowflk::sim {
 namespace {
 
-/// Whether the node was removed, runs, and can be told so, but does not know it.
+/// Returns true if a removed node is running and reachable but has not learned of its removal.
 bool misses_its_removal(const World& world, NodeId node) {
   if (world.members().has(node) || !is_able(world, node) || !world.is_up(node)) return false;
   const node::Node& former = full_node(world, node);
@@ -24,7 +24,7 @@ bool misses_its_removal(const World& world, NodeId node) {
          former.options().introduces && former.options().version >= raft::kWholeRaftSince;
 }
 
-/// Whether nothing keeps `leader` from repairing the node.
+/// Returns true if the node is awaiting repair and `leader` is able to provide it.
 bool is_due_for_repair(const World& world, NodeId node, NodeId leader) {
   const Host& host = world.host(node);
   if (!world.members().has(node)) return false;
@@ -34,13 +34,14 @@ bool is_due_for_repair(const World& world, NodeId node, NodeId leader) {
          !full_node(world, leader).directories().refuses(node);
 }
 
-/// A node with a damaged value cannot compare its state. The only member has no need to.
+/// A node with a corrupt value abstains from state comparison, unless it is the only member.
 bool abstains(const World& world, NodeId node) {
   if (world.members().ids().size() == 1) return false;
   return world.host(node).disk.was_harmed() && full_node(world, node).comparison().has_abstained();
 }
 
-/// A node that refuses its directory has no state, and neither has a wiped node that stays down.
+/// Returns true if a majority has `state`. Nodes with an unusable directory do not count, nor do
+/// wiped nodes that are down.
 bool has_majority(const World& world, Planted state) {
   return world.members().holds_for_majority([&](NodeId node) {
     const Host& host = world.host(node);
@@ -49,8 +50,8 @@ bool has_majority(const World& world, Planted state) {
   });
 }
 
-/// A missing key shows in the hash of every slice. The comparison stays on the first of them, so it
-/// can hide that the nodes with the key have different values.
+/// A missing key changes the hash of every keyspace slice, so state comparison stops at the first
+/// slice. That can hide differing values among the nodes that do have the key.
 bool seems_to_have_majority(const World& world, NodeId node) {
   const auto has_key = [&](NodeId id) { return planted_in(world.host(id)) != Planted::absent; };
   return has_key(node) && world.members().holds_for_majority(has_key);
@@ -87,7 +88,7 @@ class FullRules final : public ConvergenceRules {
       return fmt::format("no state has a majority, but n{} does not say so", node.value);
     }
     if (planted_in(world.host(node)) == planted_in(world.host(leader))) return {};
-    // The scrub, which would find that damage, waits for all members.
+    // The scrub that would find the corrupt value runs only while all members participate.
     const bool scrubs = core_size(world) == world.member_ids().size();
     if (!scrubs && abstains(world, has_rare_state(world, leader) ? leader : node)) return {};
     return fmt::format("n{} and the leader have different states", node.value);
@@ -97,8 +98,8 @@ class FullRules final : public ConvergenceRules {
     return resolve_divergence(run);
   }
 
-  // A node may notice late that its leader has lost power. The leader, which has restarted, ignores
-  // it until it has introduced itself on a new stream.
+  // A follower may be slow to notice that its leader lost power. The restarted leader ignores it
+  // until it has completed the handshake on a new stream.
   [[nodiscard]] bool is_known_to_leader(const World& world, NodeId node,
                                         NodeId leader) const override {
     return !full_node(world, leader).options().introduces ||
@@ -122,7 +123,7 @@ class FullRules final : public ConvergenceRules {
     });
   }
 
-  // A full node repeats the request.
+  // Zero, because a full node retries a dropped ReadIndex request.
   [[nodiscard]] Duration dropped_read_delay(const World& /*world*/) const override { return {}; }
 };
 

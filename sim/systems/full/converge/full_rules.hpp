@@ -1,4 +1,4 @@
-// Refusals, repairs and diverged states, as the convergence test sees them.
+// Extends the convergence check to cover corruption, repair and state divergence in full nodes.
 #pragma once
 
 #include "sim/check/convergence/rules.hpp"
@@ -7,10 +7,11 @@ namespace snowflk::sim {
 
 const ConvergenceRules& full_convergence_rules();
 
-/// Whether no majority shares the state of the node.
+/// Returns true if the node's state is not shared by a majority.
 bool has_rare_state(const World& world, NodeId node);
 
-/// Whether no state is that of a majority. Only a restore ends this; until then all must say so.
+/// Returns true if no state is shared by a majority. Only a restore from backup resolves this;
+/// until then every node must report suspected divergence.
 bool is_split(const World& world);
 
 }  // namespace snowflk::sim

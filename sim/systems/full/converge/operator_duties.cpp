@@ -9,7 +9,7 @@
 namespace snowflk::sim::scenario {
 namespace {
 
-/// Whether the node is on its way up with a new directory.
+/// Returns true if the node has yet to finish booting from a wiped or rolled-back directory.
 bool starts_with_new_directory(const World& world, NodeId node) {
   const Host& host = world.host(node);
   if ((!(host.wiped && host.bootstraps) && !host.rolled_back) || host.given_up) return false;
@@ -50,11 +50,11 @@ bool admit_new_directories(RunState& run, VirtualTime limit) {
       if (!run.run_for(kPause)) return false;
     }
     while (waits_for_replacement(run.world, node) && majority_is_possible(run.world)) {
-      if (run.world.now() >= limit) return true;  // await_quiescence() says what is missing.
+      if (run.world.now() >= limit) return true;  // await_quiescence() reports the failure.
       ask_to_replace(run.world, run.controls(), node, directory_of(run.world, node));
       if (!run.run_for(kPause)) return false;
-      // The majority for the replacement may need a snapshot, and a leader that suspects divergence
-      // sends none.
+      // Committing the replacement may require sending a snapshot, which a leader does not do while
+      // it suspects divergence.
       if (waits_for_replacement(run.world, node) && !resolve_divergence(run)) return false;
     }
   }

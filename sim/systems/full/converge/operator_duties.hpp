@@ -1,17 +1,19 @@
-// What an operator must do so that a cluster can converge.
-// A function that returns false has given the run a violation.
+// Simulated operator actions that a cluster needs in order to converge. Each function returns false
+// if the run hit a violation.
 #pragma once
 
 #include "sim/scenario/run/run_state.hpp"
 
 namespace snowflk::sim::scenario {
 
-/// An operator who has given up members upgrades them afterwards.
+/// Upgrades outdated members if the cluster may have moved to a newer version without them
+/// (RAFT.GIVEUP).
 bool upgrade_given_up(RunState& run);
-/// Ends the nodes that run an older version of a user's type. The healing starts them again.
+/// Stops the nodes that run an older version of a user-defined state machine. They are restarted
+/// when the faults are healed.
 bool end_older_types(RunState& run);
-/// An operator admits the new directories of nodes that have lost theirs and were started as if
-/// they were new, and older copies. Without a majority of the others, that is impossible.
+/// Runs `member replace` for each node whose data directory was lost or rolled back. This can
+/// succeed only if the other nodes form a majority.
 bool admit_new_directories(RunState& run, VirtualTime limit);
 
 }  // namespace snowflk::sim::scenario

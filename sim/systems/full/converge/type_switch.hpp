@@ -1,4 +1,5 @@
-// A healthy cluster whose members all have the newest version of a user's type uses that version.
+// Checks that a healthy cluster adopts the newest version of a user-defined state machine once all
+// members support it. The migrated state is verified by other checkers.
 #pragma once
 
 #include "sim/base/step_view.hpp"
@@ -7,7 +8,7 @@ namespace snowflk::sim {
 
 class World;
 
-/// REQUIRES: the cluster is quiescent after the healing, and all members take part.
+/// REQUIRES: the faults are healed, the cluster is quiescent, and all members participate.
 Finding missing_type_switch(const World& world);
 
 }  // namespace snowflk::sim

@@ -7,7 +7,7 @@
 namespace snowflk::sim {
 namespace {
 
-/// A page of a hint or of a merged file reads as before it was written. Nothing: there is none.
+/// Makes a random page of a hint file or merged file stale. Returns nullopt if there is none.
 std::optional<DiskBlemished> stale_snapshot(Host& at, Prng& prng) {
   const bitcask::Manifest& manifest = full_node(at).store().counted();
   const bool of_hint = prng.chance({1, 2});
@@ -24,7 +24,7 @@ bool stall_lane(World& world, const Fault& fault, StepRecord& record) {
   Disk& disk = target_of(world, fault, record).disk;
   if (lane < bitcask::kLaneCount) {
     disk.stall_lane(static_cast<bitcask::Lane>(lane), world.now() + fault.length);
-  } else {  // The healing does not bring these reads forward, so they must end before it.
+  } else {  // Healing cannot reschedule stalled reads, so the stall must end by then.
     const VirtualTime healing{world.options().chaos.value};
     disk.stall_reads(std::min(world.now() + fault.length, healing));
   }
@@ -94,7 +94,7 @@ bool damage_sector(World& world, const Fault& fault, StepRecord& record) {
   return damaged.has_value();
 }
 
-// The power fails first, so that no process has the file open when it is lost.
+// Cuts the power first, so that the file is not open when it disappears.
 bool lose_file(World& world, const Fault& fault, StepRecord& record) {
   Host& at = target_of(world, fault, record);
   if (at.disk.used_bytes() == 0) return false;
@@ -130,8 +130,8 @@ bool had_time_for_sync_marker(const Host& host, VirtualTime now) {
 }
 
 bool is_in_fault_model(const Host& host, const RangeDamaged& range) {
-  // One stale copy looks like a crash once a later fault hits the other copy (FORMAT.md). So only
-  // damage_is_noticed, which controls all faults, makes these files stale.
+  // One stale metadata copy is indistinguishable from a crash if a later fault hits the other copy
+  // (FORMAT.md). Only the damage_is_noticed probe, which controls all faults, injects this.
   if (range.fault == RangeFault::stale && is_metadata(range.file)) return false;
   return host.disk.is_detectable(range, full_node(host).directories().own());
 }

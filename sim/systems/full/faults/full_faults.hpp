@@ -1,4 +1,4 @@
-// The effects of the faults that only full nodes have.
+// Injectors for the faults that are specific to full nodes.
 #pragma once
 
 #include "sim/world/fault_effect.hpp"
@@ -9,10 +9,10 @@ std::span<const FaultEffect> disk_faults();
 /// Upgrades, restarts, replaced directories and administrative commands.
 std::span<const FaultEffect> operator_faults();
 
-/// Whether the node was idle for so long that it has written a sync marker, if it ever will.
+/// Returns true if the node has been idle long enough to have written a sync marker.
 bool had_time_for_sync_marker(const Host& host, VirtualTime now);
 
-/// Whether the node must cope with this damage, whatever other faults follow.
+/// Returns true if the node is required to handle this corruption regardless of later faults.
 bool is_in_fault_model(const Host& host, const RangeDamaged& range);
 
 }  // namespace snowflk::sim

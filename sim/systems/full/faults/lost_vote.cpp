@@ -3,7 +3,7 @@
 namespace snowflk::sim {
 namespace {
 
-// How a copy is lost, in Fault::nth.
+// Ways to lose a metadata copy, stored in Fault::nth.
 constexpr u32 kRotten = 0;
 constexpr u32 kUnreadable = 1;
 constexpr u32 kFileLost = 2;
@@ -47,7 +47,7 @@ bool lose_vote_copy(World& world, const OngoingFault& ongoing, u64 /*place*/, St
   const u64 byte = *slot + world.faults().place_stream(FaultClass::lost_vote).below(64);
   const bitcask::FileId file{bitcask::FileKind::meta, part.part};
   if (part.nth == kFileLost) {
-    // With priorities the next start can come first, and it has listed its files.
+    // With priority scheduling the node may already have restarted and listed its files.
     if (at.running || !at.disk.lose_file(file)) return false;
     record.what = FileLost{.file = file};
     return true;

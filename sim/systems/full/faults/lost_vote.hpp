@@ -6,11 +6,11 @@
 
 namespace snowflk::sim {
 
-/// Arms a trap for the next vote of the node.
+/// Arms a trigger that cuts the node's power when it next replies to a vote request.
 bool await_vote(World& world, const Fault& fault, StepRecord& record);
-/// The trap has fired, so both copies are lost in the next events.
+/// Called when the trigger fires. Schedules the corruption of both metadata copies.
 void lose_vote(World& world, NodeId node);
-/// Corrupts one copy. False: there is none.
+/// Corrupts one copy of the vote. Returns false if that is not possible.
 bool lose_vote_copy(World& world, const OngoingFault& ongoing, u64 place, StepRecord& record);
 
 }  // namespace snowflk::sim

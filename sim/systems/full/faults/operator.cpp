@@ -10,7 +10,7 @@ namespace {
 
 constexpr Duration kOperatorTimeout = seconds(3);
 
-/// The words of a RAFT.CHANGE, and the voters after it.
+/// Builds a RAFT.CHANGE command and tracks the resulting set of voters.
 class Change {
  public:
   Change(const World& world, const raft::Configuration& members) : world_(world) {
@@ -26,7 +26,8 @@ class Change {
   }
   [[nodiscard]] const std::vector<std::string>& words() const { return words_; }
   [[nodiscard]] bool is_empty() const { return words_.size() == 1; }
-  /// Whether the disks that may be damaged stay a minority. Without voters, the leader refuses.
+  /// Returns true if the voters whose disks may be corrupted remain a minority. An empty voter set
+  /// passes, because the leader rejects that change anyway.
   [[nodiscard]] bool is_within_bounds() const {
     const auto damaged =
         std::ranges::count_if(voters_, [&](NodeId id) { return world_.faults().may_damage(id); });
@@ -46,7 +47,7 @@ void add_some(const World& world, const raft::Configuration& members, Prng& prng
   }
 }
 
-/// Some changes swap most members, or shrink the cluster to very few.
+/// Removes `first` and random other members, occasionally most of the cluster.
 void remove_some(NodeId first, const raft::Configuration& members, Prng& prng, Change& change) {
   change.say("remove", first);
   const Ratio others = prng.chance({1, 3}) ? Ratio{4, 5} : Ratio{1, 5};
@@ -77,7 +78,7 @@ void Operator::change_members(NodeId drawn) {
   }
   const bool promotes = !change.is_empty();
   add_some(world_, members, prng, change);
-  // A cluster that has shrunk cannot grow again once all nodes have been members.
+  // Node ids are not reused, so shrink less often once every node has been a member.
   const bool is_last = members.ids().size() <= 3 && members.highest().value == world_.size();
   const u32 alone = is_last ? 1 : 4;
   const u32 with_others = promotes ? 4 : 0;
@@ -102,12 +103,12 @@ void Operator::transfer(NodeId member) {
 void Operator::give_command(NodeId member) {
   Prng& prng = world_.faults().place_stream(FaultClass::command);
   world_.faults().count(FaultClass::command);
-  // BGREWRITEAOF is the only one that reaches the core as an input of its own.
+  // BGREWRITEAOF is the only admin command that the core receives as a dedicated input.
   if (prng.chance({1, 3})) return ScriptControls{world_}.give(member, ScriptedInput::compact);
 
   std::vector<std::string> words;
   const auto word_for = [&](std::string_view name) {
-    const bool is_right = words.size() == 1;  // Further members are any.
+    const bool is_right = words.size() == 1;  // Later member arguments are random.
     const bool mistyped = prng.chance({1, 4});
     if (name == "directory") {
       return std::to_string(directory_of(world_, member) + (mistyped ? 1 : 0));
@@ -116,8 +117,8 @@ void Operator::give_command(NodeId member) {
   };
   draw_call(prng, 3, word_for, words, Caller::admin);
   if (words.front() == "raft.giveup") {
-    // The healing restarts such members in the newer version, whatever they do then. Before ids,
-    // a version did not mark its directory until its first start was complete.
+    // Abandoned members are later restarted on the newer version, even in mid-boot. Versions
+    // without directory ids cannot handle that: they mark the directory only after the first boot.
     const auto lacks_ids = [](const Host& at) { return !knows_ids(at.node->options()); };
     if (std::ranges::any_of(world_.lives().hosts(), lacks_ids)) return;
     world_.healing().note_given_up();

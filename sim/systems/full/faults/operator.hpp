@@ -1,23 +1,23 @@
-// An operator who gives any command that the table of commands has for operators, at any moment.
+// A simulated operator who issues random admin commands at random times.
 #pragma once
 
 #include "sim/world/world.hpp"
 
 namespace snowflk::sim {
 
-/// Lives for one event of the world.
+/// Stateless; create one for each event.
 class Operator {
  public:
   explicit Operator(World& world) : world_(world) {}
-  /// The command is mostly about `member`, and mostly has the right arguments.
+  /// Issues a random admin command, usually about `member` and usually with valid arguments.
   void give_command(NodeId member);
-  /// Mostly the next step of a change that makes sense. If a member leaves, it is mostly `drawn`.
+  /// Requests a random, usually valid, membership change. `drawn` is the preferred node to remove.
   void change_members(NodeId drawn);
-  /// To `member`, or to any.
+  /// Requests a leadership transfer to `member`, or to any voter if `member` is the leader.
   void transfer(NodeId member);
 
  private:
-  /// Sends `words` to a member.
+  /// Sends a command to the leader or to a random member.
   void ask(Prng& prng, const std::vector<std::string>& words);
 
   World& world_;

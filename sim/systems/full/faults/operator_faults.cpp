@@ -1,4 +1,4 @@
-// What operators do to a cluster, and silent changes of a state.
+// Operator-induced faults (upgrades, restarts, wipes, mistakes) and silent state corruption.
 #include <algorithm>
 
 #include "core/node/membership/member_directories.hpp"
@@ -10,10 +10,11 @@
 namespace snowflk::sim {
 namespace {
 
-/// Whether an operator would start the node in `version`. A node may go back while another one has
-/// never run the later version, because the cluster does not use it yet, unless it has given up
-/// that node. The last node gets the later version when all others run it. Members may be too far
-/// apart to talk only if upgrade_ahead_max is above 1.
+/// Returns true if the upgrade procedure allows starting the node on `version`:
+/// - A downgrade is allowed only while some node has never run the newer version and the cluster
+///   has not abandoned that node, since the cluster cannot be using the version yet.
+/// - The last node is upgraded only when all others run the newer version.
+/// - Incompatible versions may coexist only if `upgrade_ahead_max` is above 1.
 bool may_run(const World& world, const Host& at, i64 version) {
   if (world.healing().may_have_given_up() && version < at.newest_version) return false;
   const bool all_talk = std::ranges::all_of(world.lives().hosts(), [&](const Host& other) {
@@ -38,8 +39,8 @@ bool may_run(const World& world, const Host& at, i64 version) {
 bool upgrade_node(World& world, const Fault& fault, StepRecord& record) {
   Host& at = target_of(world, fault, record);
   if (!at.running) return false;
-  // An earlier version stores no ids. Until its first start is complete, its directory says
-  // nothing, and a later version would take it for a new one.
+  // Old versions store no directory ids. If their first boot is interrupted, a newer version would
+  // mistake the directory for a new one.
   if (!has_ids(at.node->options().version) && at.node->phase() != node::Phase::running) {
     return false;
   }
@@ -48,7 +49,7 @@ bool upgrade_node(World& world, const Fault& fault, StepRecord& record) {
   const bool among_them = at.version >= 0 && at.version < versions;
   const i64 version = among_them ? (at.version + fault.nth) % versions : fault.nth - 1;
   if (!may_run(world, at, version)) return false;
-  // If the members change, a few of the nodes can be all members, and begin a version.
+  // With membership changes, a subset of the nodes may form the cluster and adopt a version.
   if (members_may_change(world.options())) {
     if (version < at.newest_version) return false;
     world.healing().note_given_up();
@@ -59,7 +60,7 @@ bool upgrade_node(World& world, const Fault& fault, StepRecord& record) {
   return true;
 }
 
-/// Whether an operator who is careful would stop the next node.
+/// The health check that a careful operator makes before stopping the next node.
 bool all_follow_one_leader(const World& world) {
   const NodeId leader = world.leader();
   return !leader.nobody() && std::ranges::all_of(world.lives().hosts(), [&](const Host& at) {
@@ -83,7 +84,7 @@ void replace_later(World& world, const Fault& fault) {
   world.ongoing().add({.fault = fault, .begins = Duration{0}}, kPause, world.present());
 }
 
-// The supervisor starts the node again, and it finds an empty directory.
+// Kills the node and wipes its disk. It restarts with an empty data directory.
 bool wipe_directory(World& world, const Fault& fault, StepRecord& record) {
   Host& at = target_of(world, fault, record);
   if (!at.has_started || at.disk.used_bytes() == 0) return false;
@@ -102,7 +103,7 @@ bool wipe_directory(World& world, const Fault& fault, StepRecord& record) {
   return true;
 }
 
-// An operator repeats `member replace` until the node takes part. Other faults continue meanwhile.
+// Retries `member replace` until the node has rejoined. Other faults continue meanwhile.
 bool replace_member(World& world, const OngoingFault& part, u64 /*place*/, StepRecord& /*record*/) {
   const Fault& fault = part.fault;
   if (world.host(fault.node).forgot) {
@@ -114,19 +115,19 @@ bool replace_member(World& world, const OngoingFault& part, u64 /*place*/, StepR
   return false;
 }
 
-// The operator mistakes the member, or types a wrong directory.
+// Runs `member replace` for the wrong member or with a mistyped directory id.
 bool order_by_mistake(World& world, const Fault& fault, StepRecord& /*record*/) {
   const bool mistyped = world.faults().place_stream(fault.kind).chance({1, 2});
   const u64 directory = directory_of(world, fault.node) + (mistyped ? 1 : 0);
   const Host& at = world.host(fault.node);
-  if (at.wiped || at.rolled_back) return false;  // That could be the right order.
+  if (at.wiped || at.rolled_back) return false;  // The command might then be legitimate.
   if (ask_to_replace(world, ScriptControls{world}, fault.node, directory)) {
     world.faults().count(fault.kind);
   }
   return false;
 }
 
-// The operator does the next of three things: copy, roll back, admit.
+// Performs the next step of a rollback: copy the directory, restore the copy, or readmit the node.
 bool use_older_copy(World& world, const Fault& fault, StepRecord& record) {
   Host& at = target_of(world, fault, record);
   if (waits_for_replacement(world, at.id)) {

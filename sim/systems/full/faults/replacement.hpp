@@ -1,4 +1,4 @@
-// What an operator does with `snowflk member`, about a lost disk or a joining node.
+// Simulates the `snowflk member` commands for replacing a lost disk and adding a node.
 #pragma once
 
 #include "sim/world/script/script_controls.hpp"
@@ -6,23 +6,24 @@
 
 namespace snowflk::sim {
 
-/// Whether `node` waits with a new directory, because its old one was lost.
+/// Returns true if `node` lost its data directory and is waiting for the new one to be admitted.
 bool waits_for_replacement(const World& world, NodeId node);
 
-/// The id of the directory that `node` has, or last had.
+/// The id of the node's current or most recent data directory.
 u64 directory_of(const World& world, NodeId node);
 
-/// Asks another node to admit `directory` as that of `node`. False: no other node serves.
+/// Sends RAFT.REPLACE for `node` and `directory` to another member. Returns false if none is
+/// available.
 bool ask_to_replace(const World& world, ScriptControls controls, NodeId node, u64 directory);
 
-/// Whether `node` shows a directory that an entry can name.
+/// Returns true if `node` is waiting to join and has persisted its directory id.
 bool can_be_added(const World& world, NodeId node);
 
-/// Appends the words of one change of RAFT.CHANGE. `verb`: add, promote, remove or address.
+/// Appends one clause of a RAFT.CHANGE command. `verb` is add, promote, remove or address.
 void append_change(const World& world, std::string_view verb, NodeId node,
                    std::vector<std::string>& words);
 
-/// Whether `words` are a RAFT.CHANGE that adds a node with a directory that it does not have.
+/// Returns true if `words` is a RAFT.CHANGE that adds a node with the wrong directory id.
 bool adds_wrong_directory(const World& world, std::span<const std::string_view> words);
 
 }  // namespace snowflk::sim

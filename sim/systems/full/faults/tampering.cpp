@@ -53,7 +53,7 @@ Planted planted_in(const Host& at) {
   at.disk.peek(bitcask::data_file(place.segment), place.offset, bytes);
   const auto record =
       bitcask::decode_record(bytes, bitcask::place_mask(place.segment, place.offset));
-  // Damage to the record is another fault, which leaves the state as it is.
+  // A corrupt record is a separate fault and does not count as divergence.
   if (!record && !at.disk.damages().empty()) return Planted::right;
   return record && as_text(record->value) == kRightValue ? Planted::right : Planted::wrong;
 }

@@ -1,6 +1,8 @@
-// Faults that no checksum shows: a directory is set back to an older copy, or a state changes.
+// Faults that checksums cannot detect: rolling a data directory back to an older copy, and silently
+// changing a node's state.
 //
-// The changed state is that of a key which no client reads, so the history stays as it must be.
+// State changes affect only a dedicated key that no client reads, so the history stays
+// linearizable.
 #pragma once
 
 #include <array>
@@ -12,30 +14,31 @@ namespace snowflk::sim {
 
 class World;
 
-/// Copies the directory as a snapshot of a virtual machine does, also while the node runs.
+/// Saves a point-in-time copy of the data directory, like a VM snapshot. The node may be running.
 void copy_directory(Host& at);
-/// Puts the copy back. REQUIRES: there is one, and the node is down.
+/// Restores the saved copy. REQUIRES: a copy exists and the node is down.
 void roll_back(Host& at);
-/// Whether another node leads, and both run a release that compares what they hold.
+/// Returns true if another node is leader and both run a release that supports state comparison.
 bool is_audited(const World& world, const Host& at);
-/// Whether the cluster would notice a rollback to the node's older copy. An unnoticed one can break
-/// any promise (docs/run/SERVER.md), and so can a node that is asked for its vote in a term that it
-/// has forgotten.
+/// Returns true if the cluster would detect a rollback to the saved copy. An undetected rollback is
+/// outside the fault model (docs/run/SERVER.md), and so is one after which a delayed request could
+/// make the node vote again in a forgotten term.
 bool would_notice_copy(const World& world, const Host& at);
 
+/// The key that divergence faults corrupt.
 inline constexpr std::string_view kPlantedKey = "planted";
-/// Writes that key. The log keeps both values side by side; the second one counts.
+/// Writes the key twice, so that the log holds an overwritten value next to the correct one.
 inline constexpr std::array<std::string_view, 5> kPlantingCommand{"MSET", kPlantedKey, "wrong",
                                                                   kPlantedKey, "right"};
 enum class Planted : u8 { right, wrong, absent };
-/// What the node has, or last had, for that key.
+/// The node's current or most recent value for `kPlantedKey`.
 Planted planted_in(const Host& at);
-/// The key gets its first value back or, if that has been merged away, is lost. False: the node
-/// does not run, does not have the right value, or is merging files.
+/// Points the key at its overwritten value, or deletes the key if a merge has removed that value.
+/// Returns false if the node is down, is merging, or does not have the correct value.
 bool diverge(Host& at);
-/// Whether diverge() has changed any node. Snapshots may have taken that to others.
+/// Returns true if diverge() has changed any node. Snapshots may have spread the change.
 bool any_has_diverged(const World& world);
-/// Whether diverge() has changed a node whose options do not let it find or repair that.
+/// Returns true if diverge() has changed a node that is not configured to detect and repair that.
 bool divergence_must_stay(const World& world);
 
 }  // namespace snowflk::sim

@@ -16,7 +16,7 @@ void mislead(node::Options& options) {
   if (std::erase(options.voters, other) == 0) options.voters.push_back(other);
 }
 
-/// The settings stay within those of the world, by which the checkers bound times and sizes.
+/// Randomizes a node's settings within the world's limits, which the checkers' bounds rely on.
 void vary_settings(Prng prng, u32 ppm, node::Options& options) {
   const auto vary_time = [&](Duration& time, Duration low, Duration high) {
     if (happens(prng, ppm)) time = prng.between(low, high);
@@ -49,9 +49,9 @@ node::Options next_options(Host& at, const Surroundings& world) {
   node::Options options = node_options(world.options, at.id);
   vary_settings(stream_of(world.options.seed, u64{at.starts} << 8 | at.id.value, Stream::settings),
                 world.options.node.varied_ppm, options);
-  // If the node has taken part before, an empty directory means lost data.
+  // Once a node has been part of the cluster, an empty directory means data loss.
   options.bootstrap = !at.has_started || at.bootstraps;
-  // After a change of the members, the operator lets a node with a new disk join.
+  // After a membership change, the operator starts a wiped node in join mode.
   if (at.wiped && world.membership.index() != LogIndex{}) options.joins = true;
   options.trusts_state = std::exchange(at.trusted, false);
   options.version = minor_of(world.options.node.minor, at.next_version);
@@ -80,7 +80,7 @@ void FullNode::boot(Host& at, const Surroundings& world, BootBuffers& found) {
   node_ = node::Node{next_options(at, world)};
   world.streams.poke(at.id, world.present.schedule, world.present.event);
   at.disk.list(found.files);
-  // A real driver knows the files only by their names.
+  // Round-trip each id through its file name, which is all that a real driver sees.
   for (bitcask::FoundFile& each : found.files) {
     const auto parsed = bitcask::parse_file_name(bitcask::file_name(each.file));
     SNOWFLK_ASSERT(parsed.has_value());
@@ -120,7 +120,7 @@ std::vector<std::byte> read_ids(const Host& at, const Disk& disk, const WorldOpt
   bitcask::DirectoryIds known =
       bitcask::agreed_ids({.cluster = options.cluster, .node = at.id}, options.voters);
   if (!has_ids(minor_of(world.node.minor, first_version(world)))) {
-    // The cluster was made by an earlier version, so each learns the others' ids.
+    // An older version created the cluster, so each node has yet to learn its peers' ids.
     known.early = true;
     for (std::size_t other = 0; other < known.ids.size(); ++other) {
       if (other != place) known.ids[other] = 0;

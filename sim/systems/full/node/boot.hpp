@@ -1,5 +1,5 @@
-// What the server's driver does before a full node starts: it chooses the options, and reads the
-// directory.
+// The simulated counterpart of the server's startup code: chooses a full node's options and reads
+// its data directory.
 #pragma once
 
 #include "sim/world/nodes/host.hpp"
@@ -9,11 +9,11 @@ namespace snowflk::sim {
 /// Reads the directory ids, as a driver does before it starts the node.
 std::vector<std::byte> stored_ids(const Disk& disk);
 
-/// Whether both files with ids may be damaged.
+/// Returns true if both directory id files may be corrupt.
 bool has_damaged_ids(const Disk& disk);
 
-/// As stored_ids(), but a world begins with agreed ids that are on no disk.
-/// They are used until the node has written a valid file of ids.
+/// Like stored_ids(), but falls back to the ids that the simulator pre-assigns to the initial
+/// members, until the node has written a valid id file.
 std::vector<std::byte> read_ids(const Host& at, const Disk& disk, const WorldOptions& world);
 
 }  // namespace snowflk::sim

@@ -10,7 +10,7 @@
 namespace snowflk::sim::hunt {
 namespace {
 
-// The causes of Signal::inputs. The triggers come before them.
+// Id ranges for Signal::inputs. Ids below kFirstInput belong to fault triggers.
 constexpr std::size_t kFirstInput = 2048;
 constexpr std::size_t kFirstFrame = kFirstInput + 256;
 constexpr std::size_t kFirstDiskResult = kFirstFrame + 256;
@@ -53,10 +53,11 @@ class FullCoverage final : public Coverage {
         continue;
       }
       const Bytes command = node.store().payload(applied->index).value_or(Bytes{});
-      if (command.size() > 1) see(kFirstCommand + static_cast<std::size_t>(command[1]));  // its op
+      // byte 1 is the opcode
+      if (command.size() > 1) see(kFirstCommand + static_cast<std::size_t>(command[1]));
     }
     const Flags after = flags_of(node);
-    // A node that starts or ends changes most of its flags at once, and its triggers say that.
+    // Ignore phase changes: they flip most flags at once, and triggers already cover them.
     const bool same_phase =
         std::exchange(phases_[record.node.value - 1], node.phase()) == node.phase();
     for (std::size_t word = 0; same_phase && word < kFlagWords; ++word) {
@@ -69,7 +70,7 @@ class FullCoverage final : public Coverage {
   }
 
  private:
-  std::array<Flags, kNodesMax> flags_{};  // after the last step of each node
+  std::array<Flags, kNodesMax> flags_{};  // each node's flags after its last step
   std::array<node::Phase, kNodesMax> phases_{};
 };
 

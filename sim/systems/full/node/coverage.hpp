@@ -1,5 +1,5 @@
-// The hunt's coverage of a full node: each input and each changed flag, with each flag of its
-// state.
+// Coverage signal of a full node for the coverage-guided hunt. Pairs each input, and each state
+// flag that becomes set, with each flag that was set beforehand (see node_flags.hpp).
 #pragma once
 
 #include "sim/hunt/scout.hpp"

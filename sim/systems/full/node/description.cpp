@@ -1,4 +1,4 @@
-// What stories, HTML reports and expectations read from a full node.
+// Exposes a full node's state to stories, HTML reports and scenario expectations.
 #include <algorithm>
 
 #include "core/node/membership/member_directories.hpp"
@@ -79,13 +79,13 @@ std::optional<std::optional<std::string>> FullNode::value_of(const Disk& disk,
   return std::string{as_text(record->value)};
 }
 
-// Memory has all that is not durable yet.
+// Tries the cache first, which holds every entry that is not yet durable.
 std::vector<std::byte> FullNode::command_at(const Disk& disk, LogIndex index) const {
   const bitcask::Store& store = node_.store();
   if (const auto payload = store.payload(index)) return {payload->begin(), payload->end()};
   const u32 size = raft()->log().entry(index).size;
   bitcask::RecordLocation place = store.record_location(index, 0, size);
-  place.length = size;  // A location rounds its length up.
+  place.length = size;  // RecordLocation rounds lengths up.
   std::vector<std::byte> bytes = disk.bytes_at(place);
   bitcask::mask_payload(bytes, place.segment, place.offset);
   return bytes;

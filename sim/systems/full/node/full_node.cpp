@@ -11,8 +11,8 @@ void FullNode::walk(state::Visitor& visitor) const { state::walk_node(visitor, n
 
 void FullNode::on_events(World& /*world*/, Host& host, std::span<const node::Event> events) {
   for (const node::Event& event : events) {
-    // A node that waits with a reused directory counts as new: it will start in a term of which it
-    // has not heard.
+    // Treat a node that waits with a reused directory as new, because it will start in a term that
+    // it never received in a message.
     const bool waits = event_if<node::Waiting>(event) != nullptr;
     if (waits && node_.directories().is_reused()) host.forgot = true;
     if (event_if<node::Started>(event) != nullptr) host.note_start();
@@ -26,9 +26,9 @@ void FullNode::after_step(World& world, const node::Effects& /*effects*/) {
 void FullNode::complete_view(StepView& view) const {
   view.state = &node_;
   if (!view.woken_in_vain || view.raft == nullptr) return;
-  // Each smaller merge that is tried after the disk has refused a larger one takes a file number.
+  // Progress indicator for SpinningNode: each retry of a merge on a full disk uses a file number.
   view.task = node_.store().next_number();
-  // With small bounds, a snapshot and a merge take many steps to go through all keys.
+  // With small per-step limits, a snapshot or merge needs many steps to scan all keys.
   const bitcask::Keydir& keydir = node_.replica().records().keydir();
   const NodeBounds& bounds = options().bounds;
   view.task_steps = 4 * (keydir.size() / bounds.moves_per_step_max +
@@ -36,7 +36,7 @@ void FullNode::complete_view(StepView& view) const {
 }
 
 bool FullNode::takes_frame(NodeId from, Bytes frame) const {
-  // From protocol version 5 on, a sender first has to name its directory.
+  // Since protocol version 5, a peer must send its directory id before any other frame.
   const u16 minor = std::min(wire::frame_minor(frame).value_or(0), options().version);
   const bool must_introduce = options().introduces && minor >= wire::Directories::kSince;
   if (must_introduce && node_.directories().shown_by(from) == 0) return false;

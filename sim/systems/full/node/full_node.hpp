@@ -1,4 +1,4 @@
-// Our own node, with its storage engine on the simulated disk.
+// Adapts the production node (node::Node) to the simulator, with its storage on a simulated disk.
 #pragma once
 
 #include "core/node/node.hpp"
@@ -16,7 +16,7 @@ class FullNode final : public SimNode {
     return std::make_unique<FullNode>(*this);
   }
   void walk(state::Visitor& visitor) const override;
-  // boot.cpp
+  // Defined in boot.cpp.
   void prepare_disk(Disk& disk, const WorldOptions& world) const override;
   void boot(Host& at, const Surroundings& world, BootBuffers& found) override;
 
@@ -46,7 +46,7 @@ class FullNode final : public SimNode {
   [[nodiscard]] bool takes_frame(NodeId from, Bytes frame) const override;
   [[nodiscard]] bool yields_between_tasks() const override { return true; }
 
-  // description.cpp
+  // Defined in description.cpp.
   [[nodiscard]] NodeActivity activity() const override;
   [[nodiscard]] NodeStatus status() const override;
   void describe_role(story::Actor& actor) const override;
@@ -60,7 +60,7 @@ class FullNode final : public SimNode {
   node::Node node_;
 };
 
-// The node as it is, or last was. REQUIRES: the world has full nodes.
+// The host's node, or its last state if it is down. REQUIRES: the world has full nodes.
 inline const node::Node& full_node(const Host& host) { return host.node->as<FullNode>().core(); }
 inline node::Node& full_node(Host& host) {
   return const_cast<node::Node&>(full_node(std::as_const(host)));
@@ -69,9 +69,9 @@ inline const node::Node& full_node(const World& world, NodeId id) {
   return full_node(world.host(id));
 }
 
-// The live view of a real cluster also uses these two.
+// The next two functions are also used by the live view of a real cluster.
 NodeStatus status_of(const node::Node& node);
-/// REQUIRES: its process runs, and it does not refuse.
+/// The node's role for display. REQUIRES: it is up and not in Phase::refusing.
 story::Standing standing_of(const node::Node& node);
 
 }  // namespace snowflk::sim

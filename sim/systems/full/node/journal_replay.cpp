@@ -15,7 +15,7 @@
 namespace snowflk::sim {
 namespace {
 
-/// The nodes that the journal shows, ascending. Members may have joined later.
+/// All nodes that appear in the journal, including those that joined later, in ascending order.
 std::vector<NodeId> nodes_in(const journal::Recording& journal) {
   const node::Options& options = journal.head().options;
   std::set<NodeId> nodes{options.voters.begin(), options.voters.end()};
@@ -31,7 +31,7 @@ std::vector<NodeId> nodes_in(const journal::Recording& journal) {
   return {nodes.begin(), nodes.end()};
 }
 
-/// Options of a world whose nodes are like this one.
+/// World options that match the recorded node's options.
 WorldOptions options_like(const node::Options& node, u32 hosts) {
   WorldOptions options;
   options.type = node.type;
@@ -57,7 +57,7 @@ WorldOptions options_like(const node::Options& node, u32 hosts) {
   return options;
 }
 
-/// What the input is in the simulator's words. A start and a request need more than the input.
+/// Converts a node input to a simulator event. The caller fills in details of boots and requests.
 Happening happening_of(const node::Input& input) {
   return std::visit(
       Overloaded{
@@ -102,7 +102,7 @@ Happening happening_of(const node::Input& input) {
       input);
 }
 
-/// A client has its answer.
+/// Records the delivery of a reply to a client.
 bool on_recorded_reply(const World& world, const Pending& pending, StepRecord& record) {
   const OperationId operation{static_cast<u32>(pending.argument)};
   const Operation& ended = world.clients().history().operation(operation);
@@ -114,17 +114,18 @@ bool on_recorded_reply(const World& world, const Pending& pending, StepRecord& r
 
 class JournalReplay {
  public:
-  /// Puts the recorded node into `world`, in place of all events. False: its state is corrupt.
+  /// Installs the recorded node in `world` and replaces all scheduled events. Returns false if the
+  /// recorded state is corrupt.
   bool begin(World& world, std::shared_ptr<const journal::Recording> journal);
-  /// As Replay::step.
+  /// Implements Replay::step.
   bool operator()(World& world, const Pending& pending, StepRecord& record);
 
  private:
   void expect_step(World& world, u64 number) const;
 
   std::shared_ptr<const journal::Recording> journal_;
-  Digest repeated_;                        // of all effects since the journal's beginning
-  std::vector<bitcask::FoundFile> files_;  // of the latest step
+  Digest repeated_;                        // digest of all effects replayed so far
+  std::vector<bitcask::FoundFile> files_;  // directory listing of the current step
 };
 
 }  // namespace
@@ -167,7 +168,7 @@ bool JournalReplay::begin(World& world, std::shared_ptr<const journal::Recording
   return true;
 }
 
-/// The step with this number comes at its time.
+/// Schedules journal step `number` at its recorded time.
 void JournalReplay::expect_step(World& world, u64 number) const {
   if (number >= journal_->steps()) return;
   const NodeId node = journal_->head().options.self;

@@ -1,5 +1,5 @@
-// Replays the recorded inputs of a real node (sim/journal) in a world, so that everything that
-// shows a simulated run can show this one too.
+// Replays a real node's recorded inputs (sim/journal) inside a simulated world, so that all tools
+// for inspecting simulated runs work on it.
 #pragma once
 
 #include <expected>
@@ -10,8 +10,8 @@
 
 namespace snowflk::sim {
 
-/// The cluster as the journal of one member shows it: that node repeats its steps, and the others
-/// are down.
+/// Builds a world in which the journal's node replays its steps and all other nodes are down.
+/// Returns an error message if the journal's options or state are invalid.
 std::expected<World, std::string> replay_world(std::shared_ptr<const journal::Recording> journal);
 
 }  // namespace snowflk::sim

@@ -14,7 +14,7 @@ std::string shared_knowledge(const node::Node& node) {
     walk_member<true>(visitor, name, part);
   };
   std::vector<std::byte> saved;
-  // Earlier versions did not store all that a type's bound decides by.
+  // Older versions did not save all the state that a state machine's size limit depends on.
   if (node.versions().in_use(node.applied_index()) >= machine::kWholeStateSince) {
     node.replica().machine().save(saved);
   }
@@ -22,7 +22,7 @@ std::string shared_knowledge(const node::Node& node) {
   show("machine", saved);
   show("digest", node.state_digest());
   show("keys", node.replica().records().size());
-  u64 key_bytes = 0;  // Expired keys do not count: each node reaps at its own pace.
+  u64 key_bytes = 0;  // Excludes expired keys, which each node reclaims at its own pace.
   node.replica().records().for_each(
       [&](Bytes key, const auto&) { key_bytes += bitcask::KeydirTable::stored_bytes(key); });
   show("key_bytes", key_bytes);
@@ -50,7 +50,7 @@ std::string own_knowledge(const node::Node& node) {
     walk_member<true>(visitor, name, part);
   };
   if (!node.members().is_only_voter(
-          node.options().self)) {  // A single voter begins a term at once.
+          node.options().self)) {  // A sole voter elects itself right after restart.
     show("hard_state", node.raft()->hard_state());
     show("last_index", node.raft()->log().last_index());
     show("last_term", node.raft()->log().last_term());

@@ -1,4 +1,4 @@
-// Lists parts of a full node's state, in the format of state::append_list().
+// Dumps parts of a full node's state for comparison, in the format of state::append_list().
 #pragma once
 
 #include <string>
@@ -8,14 +8,14 @@
 
 namespace snowflk::sim::state {
 
-/// What follows from the committed log: it is equal on all nodes that have applied
-/// the same entries, however they came by them.
+/// The state derived from the committed log. It must be identical on all nodes with the same
+/// applied index, whether they got there by replication or by snapshot.
 std::string shared_knowledge(const node::Node& node);
 
-/// What else a node must keep across a power cut. REQUIRES: it is running.
+/// The node-local state that must survive a power loss. REQUIRES: the node is running.
 std::string own_knowledge(const node::Node& node);
 
-/// How many bytes each part of the node's state takes.
+/// The memory used by each part of the node's state, in bytes.
 Sizes sizes_of(const node::Node& node);
 
 }  // namespace snowflk::sim::state

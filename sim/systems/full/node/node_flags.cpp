@@ -6,7 +6,7 @@
 namespace snowflk::sim::hunt {
 namespace {
 
-/// These only hold data, or copies of what other parts show.
+/// Types that get no flags, because they hold only data or duplicate other state.
 template <class T>
 constexpr bool kIsData =
     std::is_same_v<T, Prng> || std::is_same_v<T, std::vector<std::byte>> ||
@@ -26,7 +26,7 @@ constexpr u32 kLastOf = [] {
   return kMost;
 }();
 
-/// All of it is inlined, so the place of each bit is a constant.
+/// Appends flags to a bit vector. It is fully inlined, so each bit position is a constant.
 class FlagWriter {
  public:
   void add(bool is_set) {

@@ -1,6 +1,6 @@
-// A rough picture of a node, as bits: which switches are on, which step each part is in, which
-// counts, timers and queues are in use. It follows from the lists of members (core/base/state.hpp),
-// so a new member is part of it without a change here.
+// Abstracts a node's state to a bit vector for coverage: booleans, enum values, and which counters,
+// timers and queues are in use. The bits are derived from the SNOWFLK_STATE member lists
+// (core/base/state.hpp), so new members are picked up automatically.
 #pragma once
 
 #include <array>

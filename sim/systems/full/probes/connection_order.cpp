@@ -20,7 +20,7 @@ i64 last_number(std::string_view reply) {
   return parse_integer(reply.substr(reply.find_last_of("\n:") + 1)).value_or(0);
 }
 
-/// A flush of another client that may still take effect would reset the count.
+/// Returns true if another client's flush command may still take effect and reset the counter.
 bool may_flush(const History& history) {
   return std::ranges::any_of(history.operations(), [&](const Operation& operation) {
     for (u32 at = 0; operation.outcome != Outcome::ok && at < operation.word_count; ++at) {
@@ -30,11 +30,11 @@ bool may_flush(const History& history) {
   });
 }
 
-/// What the connections of a probe share.
+/// State shared by the probe's connections.
 struct Counting {
   WatchedWorld probe;
-  std::set<i64> counts{};  // that a transaction has written
-  u64 writers = 0;         // the transactions that may have written
+  std::set<i64> counts{};  // counter values written by committed transactions
+  u64 writers = 0;         // number of transactions that may have committed
   std::string flaw{};
 };
 
@@ -110,7 +110,8 @@ class CountingConnection {
     }
   }
 
-  /// Simulated clients send words. They must stand for the bytes that a server would send.
+  /// Simulated clients send argument lists, so check that `words` encodes to the `command` that the
+  /// server would send.
   void send(const kv::CommandSpec& spec, const Words& words,
             const std::vector<std::byte>& command) {
     const std::vector<std::string_view> views{words.begin(), words.end()};
@@ -124,7 +125,7 @@ class CountingConnection {
     in_core_.emplace_back(spec.name, *sent_);
   }
 
-  /// `reply`: empty if the request has failed.
+  /// `reply` is empty if the request failed.
   void take_reply(std::string_view name, std::string_view reply) {
     if (name == "watch") {
       const std::vector<i64> tokens =
@@ -140,7 +141,7 @@ class CountingConnection {
       written_ = tried_;
       if (!shared_.counts.insert(written_).second) fail("overwrites an update in spite of WATCH");
     } else if (reply.ends_with("-1\r\n")) {
-      constexpr u64 kByChance = 2;  // Another key may share the slot of this one.
+      constexpr u64 kByChance = 2;  // Another key may hash to the same watch slot.
       if (++aborts_ > --shared_.writers + kByChance) fail("is aborted though nobody else writes");
     }
   }
@@ -178,8 +179,8 @@ class CountingConnection {
   std::deque<Words> pipeline_;
   std::deque<std::pair<std::string_view, OperationId>> in_core_;
   std::optional<OperationId> sent_;
-  bool watches_ = false;     // The last pipeline was the first of the two.
-  std::optional<i64> seen_;  // by the last GET
+  bool watches_ = false;     // the last pipeline was WATCH GET
+  std::optional<i64> seen_;  // result of the last GET
   u64 aborts_ = 0;
   i64 tried_ = 0;
   i64 written_ = 0;

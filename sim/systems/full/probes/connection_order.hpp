@@ -1,8 +1,9 @@
-// Connections that follow the server's rules (core/kv/connection.hpp) lose no update, read their
-// own writes, and get a true count from WAIT.
+// Checks the server's pipelining rules (core/kv/connection.hpp): connections lose no updates, read
+// their own writes, and never get too high a count from WAIT.
 //
-// On a copy of the world, while its faults continue, they count one key up with two pipelines:
-// WATCH GET, and MULTI SET EXEC GET WAIT.
+// On a copy of the world with faults still active, several connections increment one counter by
+// alternating two pipelines: WATCH GET, then MULTI SET EXEC GET WAIT. The server's socket handling
+// is not exercised.
 #pragma once
 
 #include "sim/check/checks.hpp"

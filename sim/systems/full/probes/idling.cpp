@@ -13,8 +13,8 @@ namespace {
 
 constexpr i64 kIdleHeartbeats = 20;
 
-/// How many operations its disk has done. Reads count too, unless there is a scrub, or they
-/// are for a comparison of the members' states.
+/// The node's disk operation count. Excludes reads for state comparison, and all reads if scrubbing
+/// is enabled.
 u64 disk_work(const QuiescentProbe& probe, NodeId node) {
   const World& world = probe.world();
   const bool scrubs = probe.options().repairs && probe.options().scrub_interval != Duration{0};
@@ -22,8 +22,8 @@ u64 disk_work(const QuiescentProbe& probe, NodeId node) {
   return probe.disk(node).writes + probe.disk(node).syncs + (scrubs ? 0 : reads);
 }
 
-/// Late messages may still arrive, and are answered. False: one of them was a write or a
-/// TimeoutNow, and the probe must be repeated.
+/// Checks one idle period. Returns false if a delayed write or TimeoutNow message disturbed it, in
+/// which case the caller must retry.
 bool idles(QuiescentProbe& probe, bool expects_write) {
   const World& world = probe.world();
   const NodeId leader = world.leader();
@@ -49,7 +49,7 @@ bool idles(QuiescentProbe& probe, bool expects_write) {
   }
   const u64 messages = world.links().network().counters().sent - sent;
   const u64 each = probe.options().leases ? 4 : 2;
-  // Late messages of former members may also reach a cluster of one.
+  // Even a single-node cluster may receive delayed messages from former members.
   const u64 peers = std::max<u64>(world.member_ids().size(), std::min(world.size(), 2U)) - 1;
   const u64 needed = static_cast<u64>(kIdleHeartbeats) * each * peers;
   probe.expect(messages <= needed * 2,

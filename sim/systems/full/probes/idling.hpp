@@ -1,4 +1,5 @@
-// An idle cluster keeps its leader, leaves its disks alone, and sends little more than heartbeats.
+// Checks that an idle cluster keeps its leader, does no disk I/O, and sends little but heartbeats.
+// Reads for scrubs and state comparisons are not counted.
 #pragma once
 
 #include "sim/systems/full/probes/quiescent_probe.hpp"

@@ -11,11 +11,11 @@
 namespace snowflk::sim {
 namespace {
 
-constexpr u64 kFilesMax = 6;                 // besides data and hints: two each of metadata, ids,
-                                             // manifests
-constexpr u64 kSmallHintsBytes = 144 << 10;  // that hints and their copies may take in any case
+/// Files other than data and hints: two each of metadata, ids and manifests.
+constexpr u64 kFilesMax = 6;
+constexpr u64 kSmallHintsBytes = 144 << 10;  // fixed allowance for hint files and their copies
 
-/// The size of the record, as the disk has it; 0: there is none.
+/// The on-disk size of the record in keydir `slot`, or 0 if there is no valid record.
 u64 true_size(const QuiescentProbe& probe, NodeId id, u64 slot) {
   const World& world = probe.world();
   if (!bitcask::Records::is_placed(slot)) return 0;
@@ -37,15 +37,15 @@ void keeps_its_bound(QuiescentProbe& probe, NodeId id) {
     keys += key.size();
   });
   u64 old = 0;
-  // A server's merges fill their files. With a few records in each, the two blocks for the header
-  // and the padding would outweigh them.
+  // The simulator may limit merged files to a few records. Their two blocks of header and padding
+  // would then dominate, which never happens on a real server, so exclude them.
   const u64 frame = node.options().bounds.merge_records_max < 64 ? 2 * bitcask::kBlockBytes : 0;
   for (const auto& file : manifest.merged) old += file.bytes - std::min<u64>(file.bytes, frame);
   for (const auto& row : manifest.segments) old += row.compacted && !row.doomed ? row.bytes : 0;
   probe.expect(
       old <= 3 * live + probe.options().segment_bytes,
       fmt::format("n{} keeps {} bytes besides its log for {} live bytes", id.value, old, live));
-  if (node.is_full()) return;  // It may have no space to write its hints again.
+  if (node.is_full()) return;  // It may lack the space to rewrite its hint files.
   for (const auto& hint : manifest.hints) old += 2 * hint.bytes;
   std::vector<std::byte> state;
   node.replica().machine().save(state);
@@ -65,7 +65,7 @@ void has_copies(QuiescentProbe& probe, NodeId id, std::span<const bitcask::Found
     copies.push_back({file.number, size});
     probe.expect(disk.bytes_at(file, 0, size) ==
                      disk.bytes_at({bitcask::FileKind::hint, file.number}, 0, size),
-                 fmt::format("{} of n{} is no copy of a hint", file_name(file), id.value));
+                 fmt::format("{} of n{} differs from its hint file", file_name(file), id.value));
   }
   probe.expect(std::ranges::is_permutation(copies, full_node(world, id).store().counted().hints),
                fmt::format("n{} does not keep exactly one copy of each hint", id.value));
@@ -85,7 +85,7 @@ void keeps_nothing(QuiescentProbe& probe) {
       return !bitcask::is_numbered(kind) && kind != bitcask::FileKind::reserve &&
              found.file != bitcask::kLogEndFile;
     }));
-    // The next start makes up for a removal that has failed.
+    // A failed unlink is retried only at the next restart.
     probe.expect(others <= kFilesMax + probe.disk(node).ordered_errors,
                  fmt::format("the directory of n{} has {} files besides data and hints", node.value,
                              others));
@@ -95,7 +95,7 @@ void keeps_nothing(QuiescentProbe& probe) {
 void stays_small(QuiescentProbe& probe, NodeId id) {
   const World& world = probe.world();
   const node::Node& node = full_node(world, id);
-  // An error may have ended a merge or a removal. The next snapshot or start makes up for it.
+  // An I/O error may have aborted a merge or an unlink until the next snapshot or restart.
   const DiskCounters& errors = probe.disk(id);
   const u64 failed_reads = errors.read_errors + errors.short_reads + errors.bad_sector_reads;
   const bool failed = failed_reads + errors.no_space + errors.ordered_errors != 0;

@@ -1,15 +1,16 @@
-// An idle node keeps no requests, and no files or bytes that it does not need.
+// Leak checks: an idle node holds no requests and no unneeded files or disk space. Disk usage is
+// not checked after I/O errors or corruption.
 #pragma once
 
 #include "sim/systems/full/probes/quiescent_probe.hpp"
 
 namespace snowflk::sim {
 
-/// No member keeps a request or a stray file.
+/// Checks that no member has a pending request or a stray file.
 void keeps_nothing(QuiescentProbe& probe);
-/// The directory has what its manifest lists, and its size is bounded by that of the live data.
+/// Checks that the directory matches its manifest and that space amplification is bounded.
 void stays_small(QuiescentProbe& probe, NodeId id);
-/// Deletes keys. Then all directories must be small again.
+/// Deletes keys and checks that every node reclaims the space.
 void gives_space_back(QuiescentProbe& probe);
 
 }  // namespace snowflk::sim

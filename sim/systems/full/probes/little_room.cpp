@@ -15,10 +15,10 @@
 namespace snowflk::sim {
 namespace {
 
-/// Free space, in halves of the size of a reserve.
+/// Effectively unlimited free space, in units of half the space reserve.
 constexpr u64 kAmpleSpace = 1'000;
 
-/// The size of the node's reserve; 0: it has none.
+/// The size of the node's space reserve file, or 0 if it has none.
 u64 reserve_of(const node::Node& node) {
   u64 bytes = 0;
   for (const auto& [file, size] : node.files()) {
@@ -27,7 +27,7 @@ u64 reserve_of(const node::Node& node) {
   return bytes;
 }
 
-/// The last segment that has left the node's log, or is leaving it; 0: there is none.
+/// The newest segment that has been or is being compacted out of the Raft log, or 0.
 u64 last_compacted(const node::Node& node) {
   u64 last = 0;
   for (const auto& row : node.store().manifest().segments) {
@@ -38,7 +38,7 @@ u64 last_compacted(const node::Node& node) {
 
 class FullDiskProbe {
  public:
-  /// Each disk has space for so many halves of its reserve.
+  /// Limits each disk's free space to `halves` times half the space reserve.
   FullDiskProbe(const WatchedWorld& probe, u64 halves) : probe_(probe) {
     for (const NodeId id : world_.member_ids()) {
       reserve_ = std::min(reserve_, reserve_of(full_node(world_, id)));
@@ -48,8 +48,8 @@ class FullDiskProbe {
     }
   }
 
-  /// One follower's disk gets full first, so it falls behind. Then most of the data is deleted, but
-  /// the rest is still larger than the follower's reserve.
+  /// Fills one follower's disk so that it falls behind, then deletes most of the data. The follower
+  /// must catch up, even though the remaining data is larger than its space reserve.
   Finding strands() {
     const NodeId behind = world_.membership().after(world_.leader());
     const std::string value(50'000, 'v');
@@ -104,17 +104,19 @@ class FullDiskProbe {
       return done;
     };
     const VirtualTime earliest = world_.now() + seconds(2);
-    // Small bounds make many merges of one.
+    // With small per-merge limits, one compaction is split into many merges.
     probe_.wait(seconds(22), [&] { return all_are_done() && world_.now() >= earliest; });
     for (const NodeId id : world_.member_ids()) {
       if (has_cheap_merge(full_node(world_, id), last_segment[id])) {
-        return broken(fmt::format("n{} left out a merge for which it had room", id.value));
+        return broken(
+            fmt::format("n{} skipped a merge for which it had enough disk space", id.value));
       }
     }
     return probe_.violation();
   }
 
-  /// Sends deletions that free nothing, until their entries take more space than the reserve.
+  /// Deletes a nonexistent key until the log entries exceed the space reserve. Deletions must still
+  /// succeed afterwards.
   Finding deletes() {
     const std::vector<std::string> call{"DEL", std::string(3'000, '-')};
     for (u64 sent = 0; sent < 2 * reserve_; sent += call.back().size()) ask(call, microseconds(10));
@@ -131,7 +133,8 @@ class FullDiskProbe {
     return violation_of("little_room", fmt::format("on nearly full disks, {}", what));
   }
 
-  /// Whether a small copy would give back a third of a file.
+  /// Returns true if merging some segment would fit in the free space and reclaim at least a third
+  /// of its size.
   [[nodiscard]] bool has_cheap_merge(const node::Node& node, u64 last_segment) const {
     std::map<u64, u64> live;
     node.replica().records().keydir().for_each([&](Bytes, u64 slot) {
@@ -148,7 +151,7 @@ class FullDiskProbe {
 
   void run_for(Duration span) { probe_.run_for(span); }
 
-  /// Whether the command has succeeded after `span`.
+  /// Sends a command, runs for `span`, and returns true if the command succeeded.
   bool ask(const std::vector<std::string>& call, Duration span) {
     const std::vector<std::string_view> words{call.begin(), call.end()};
     const NodeId to = world_.leader().nobody() ? world_.member_ids().front() : world_.leader();
@@ -160,7 +163,7 @@ class FullDiskProbe {
 
   WatchedWorld probe_;
   const World& world_ = probe_.world();
-  u64 reserve_ = UINT64_MAX;  // the smallest one
+  u64 reserve_ = UINT64_MAX;  // smallest space reserve of any member
 };
 
 }  // namespace
@@ -183,7 +186,7 @@ Finding check_little_room(const WatchedWorld& probe) {
       world.members().can_spare(world.membership().after(world.leader())) &&
       world.member_ids().size() >= 3 && world.options().node.repairs &&
       leader.versions().in_use(leader.applied_index()) >= wire::kSinceOf<wire::Behind>;
-  // The probe does not wait for its writes, so a small bound would refuse most of them.
+  // The probe does not wait for its writes, so a low limit on uncommitted bytes would reject most.
   const bool takes_all =
       world.options().node.uncommitted_bytes_max == kUsualBounds.uncommitted_bytes_max;
   return can_drop && takes_all ? FullDiskProbe{probe, kAmpleSpace}.strands() : std::nullopt;

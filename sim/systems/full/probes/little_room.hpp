@@ -1,13 +1,13 @@
-// Whether a healthy cluster gets by on disks that stay nearly full (docs/run/STORAGE.md).
+// Property "little_room": a healthy cluster keeps working on nearly full disks
+// (docs/run/STORAGE.md). Does not require ordinary writes to succeed.
 #pragma once
 
 #include "sim/systems/full/probes/watched_world.hpp"
 
 namespace snowflk::sim {
 
-/// Tries a merge, many deletions and a full follower on copies of `world`, if its disks were small
-/// during the run.
-/// REQUIRES: the cluster is quiescent.
+/// Tests a merge, a flood of deletions and a follower with a full disk, each on a copy of the
+/// world. Runs only if the world's disks have limited capacity. REQUIRES: the cluster is quiescent.
 Finding check_little_room(const WatchedWorld& probe);
 
 }  // namespace snowflk::sim

@@ -12,15 +12,16 @@ namespace {
 
 using state::Size;
 
-/// What the part at `path` may take. docs/test/CHECKS.md has the same table.
+/// The memory limit for the part of the state at `path`. The factors are generous upper bounds on
+/// the bytes per entry, key, request or file.
 Size allowance(std::string_view path, const Size& has, const World& world, NodeId id) {
   constexpr u64 kKiB = 1024;
   const WorkloadOptions& workload = world.options().workload;
   const node::Node& node = full_node(world, id);
-  // A queue keeps the slots that it needed at its fullest. Clients that gave up count too.
+  // Queues keep their peak capacity, which includes requests from clients that timed out.
   const u64 operations = world.history().operations().size();
-  const u64 slots = has.numbers / 16;  // at most
-  // A record that came with a snapshot was written in parts here, and whole at another node.
+  const u64 slots = has.numbers / 16;  // upper bound on the number of queue slots
+  // Estimate the largest record over all nodes: one received in a snapshot is written in chunks.
   u64 record = 0;
   for (const NodeId any : world.nodes()) {
     record = std::max(record, world.host(any).disk.counters().largest_write);
@@ -43,7 +44,7 @@ Size allowance(std::string_view path, const Size& has, const World& world, NodeI
     size.buffers += 128 * keys + 32 * kKiB;
   } else if (path.contains("replica.machine")) {
     size.buffers += 2 * world.options().node.state_bytes_max;
-  } else if (path.starts_with("replicator.gate")) {  // Answers wait while the disk stalls.
+  } else if (path.starts_with("replicator.gate")) {  // Replies queue up while the disk stalls.
     const auto heartbeats =
         static_cast<u64>(world.now().value / world.options().node.heartbeat_interval.value);
     size.numbers += 256 * (heartbeats + operations);
@@ -70,7 +71,7 @@ Finding check_memory(const World& world) {
       if (!of_numbers && size.buffers <= most.buffers) continue;
       return violation_of(
           "memory",
-          fmt::format("at rest, {} of n{} keeps {} bytes of {}, and may keep {}", path, id.value,
+          fmt::format("while idle, {} of n{} keeps {} bytes of {}, and may keep {}", path, id.value,
                       of_numbers ? size.numbers : size.buffers, of_numbers ? "numbers" : "buffers",
                       of_numbers ? most.numbers : most.buffers),
           path);

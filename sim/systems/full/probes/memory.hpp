@@ -1,7 +1,7 @@
 // Checks that the memory of an idle node is bounded.
 //
-// The measure is the simulator's own: it walks the whole state of the node. So each part is
-// measured from the day on which it exists, and a part that no rule names must stay small.
+// Memory is measured by walking the node's declared state, so new members are covered automatically
+// and get a small default allowance. Allocator overhead and peak usage under load are not measured.
 #pragma once
 
 #include "sim/base/step_view.hpp"

@@ -1,4 +1,5 @@
-// Older versions must refuse each directory: they would skip the newer commands in its log.
+// Checks that an older binary would reject each data directory, because it would otherwise skip
+// newer commands in the log. Inspects the metadata only; no older binary is run.
 #pragma once
 
 #include "sim/systems/full/probes/quiescent_probe.hpp"

@@ -23,12 +23,13 @@ namespace {
 
 constexpr Duration kReconnecting = seconds(30);
 
-/// A node may notice late that a peer has lost its power, and connects to it only then.
+/// Waits until `node` accepts a write. It may take a while to notice that a peer lost power and to
+/// reconnect.
 bool serves_again(QuiescentProbe& probe, NodeId node) {
   const World& world = probe.world();
   const VirtualTime end = world.now() + kReconnecting;
   while (world.now() < end && !probe.violation()) {
-    // A user's type refuses this write by itself, also without a leader.
+    // A user-defined state machine rejects this write locally, so also check for a leader.
     if (probe.ask(node, kProbeWrite)) {
       const raft::Raft* const raft = world.host(node).node->raft();
       if (raft != nullptr && !raft->leader().nobody()) return true;
@@ -40,8 +41,8 @@ bool serves_again(QuiescentProbe& probe, NodeId node) {
 
 void finish_requests(QuiescentProbe& probe) {
   const World& world = probe.world();
-  // Nodes that wait to be added introduce themselves all the time, and one that is down or cut
-  // off may not know of its removal.
+  // Stop non-members, which would generate traffic: a node waiting to join keeps sending
+  // handshakes, and a node that was down or partitioned may not know that it was removed.
   for (const NodeId node : world.nodes()) {
     const bool is_removed = world.is_up(node) && full_node(world, node).directories().is_removed();
     if (world.members().has(node) || is_removed) continue;
@@ -52,16 +53,16 @@ void finish_requests(QuiescentProbe& probe) {
     }
   }
   for (const NodeId node : world.member_ids()) {
-    probe.expect(serves_again(probe, node), fmt::format("n{} takes no write", node.value));
+    probe.expect(serves_again(probe, node), fmt::format("n{} accepts no write", node.value));
   }
-  // By then each request was answered or refused, and the last batch has its sync marker.
+  // Wait until every request has been answered or rejected and the last batch has a sync marker.
   const i64 repairs = probe.options().repairs ? limits::kRepairWaitTimeouts + 1 : 0;
   probe.run_for(std::max({probe.options().request_timeout, probe.options().park_timeout,
                           probe.options().election_timeout_max * repairs}));
 }
 
-/// A message from before an upgrade looks like a downgrade. Its sender then gets no entries until
-/// it has answered the next heartbeat.
+/// A delayed message from before an upgrade looks like a downgrade, and its sender gets no entries
+/// until it answers the next heartbeat. Wait for such messages to arrive.
 void finish_old_messages(QuiescentProbe& probe) {
   const World& world = probe.world();
   if (world.options().faults.upgrade_every == Duration{0}) return;
@@ -74,13 +75,13 @@ void finish_old_messages(QuiescentProbe& probe) {
 
 void await_state_comparison(QuiescentProbe& probe) {
   const World& world = probe.world();
-  // A node stores the end of a suspected divergence, which takes a comparison of all keys.
+  // Clearing suspected divergence takes a comparison of all keys and ends with a disk write.
   const auto is_in_doubt = [&](NodeId id) {
     return full_node(world, id).directories().doubt() != 0;
   };
   probe.expect(probe.wait(world.options().converge_within,
                           [&] { return std::ranges::none_of(world.member_ids(), is_in_doubt); }),
-               "the state of a node stays in doubt");
+               "a node still suspects that its state has diverged");
   probe.run_for(kSettling);
 }
 

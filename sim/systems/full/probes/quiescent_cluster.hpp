@@ -1,7 +1,8 @@
-// What a healthy cluster uses when nobody asks it for anything, and what one request costs it.
+// Probes that run after convergence and check a healthy cluster's resource usage, both when idle
+// and per request.
 //
-// docs/test/CHECKS.md lists the bounds. They are far above what a run needs, but far below what a
-// leak, a lost wake-up or an endless repetition uses.
+// These are not performance tests. The bounds are far above what a correct node needs, but far
+// below what a leak, a missed wake-up or an endless retry loop would use.
 #pragma once
 
 #include "sim/base/step_view.hpp"
@@ -12,10 +13,10 @@ namespace snowflk::sim {
 class Checks;
 class World;
 
-/// Tries it on a copy of `world`, whose own run does not change. REQUIRES: the world is healed, all
-/// nodes take part, their logs are equal, and all clients have their answers.
+/// Runs all probes on a copy of `world`. REQUIRES: the faults are healed, all nodes participate,
+/// their logs match, and no client is waiting.
 Finding probe_quiescent_cluster(const World& world, Checks& checks);
-/// Says why none of these probes was made.
+/// Records that all of these probes were skipped, and why.
 void skip_quiescent_probes(SkipReason why, CheckedProperties& checked);
 
 }  // namespace snowflk::sim

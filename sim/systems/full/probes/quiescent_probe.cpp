@@ -12,7 +12,7 @@ bool QuiescentProbe::ask(NodeId node, std::span<const std::string_view> words) {
 
 void QuiescentProbe::expect(bool holds, std::string_view otherwise) {
   if (holds || !bounds_apply()) return;
-  finding_ = violation_of("rest", fmt::format("the cluster was at rest, but {}", otherwise));
+  finding_ = violation_of("rest", fmt::format("the cluster was quiescent, but {}", otherwise));
   keep_copy(*finding_);
 }
 

@@ -1,5 +1,5 @@
-// What the probes of a quiescent cluster share: a fast copy of its world, and the first bound that
-// it has exceeded. docs/test/CHECKS.md explains the bounds.
+// State shared by the probes of a quiescent cluster: a copy of the world with minimal latencies,
+// and the first bound that it exceeded.
 #pragma once
 
 #include <array>
@@ -11,9 +11,9 @@
 namespace snowflk::sim {
 
 inline constexpr std::array<std::string_view, 3> kProbeWrite{"SET", "rest", "1"};
-/// An answer takes at most this long if nothing takes longer than it must.
+/// The longest that a reply may take when network and disk latencies are minimal.
 inline constexpr Duration kAnswerMax = milliseconds(10);
-/// The disks have finished the work of a write after this time.
+/// The time by which all disk activity caused by a write has finished.
 inline constexpr Duration kSettling = milliseconds(200);
 
 class QuiescentProbe : public WatchedWorld {
@@ -27,14 +27,14 @@ class QuiescentProbe : public WatchedWorld {
   [[nodiscard]] const DiskCounters& disk(NodeId node) const {
     return world().host(node).disk.counters();
   }
-  /// Sends a command. False: it did not succeed within kAnswerMax.
+  /// Sends a command. Returns false if it does not succeed within `kAnswerMax`.
   bool ask(NodeId node, std::span<const std::string_view> words);
 
-  /// False after a finding, and during a repair, to which the bounds do not apply.
+  /// Returns false after a violation, or once a node has found corruption and started a repair.
   [[nodiscard]] bool bounds_apply() const { return !finding_ && !violation() && !found_damage(); }
-  /// `otherwise` says what went wrong.
+  /// Reports a violation with the message `otherwise` if the bounds apply and `holds` is false.
   void expect(bool holds, std::string_view otherwise);
-  /// Keeps the first finding.
+  /// Records `found` unless there is an earlier violation.
   void keep(const Finding& found) {
     if (!finding_) finding_ = found;
   }

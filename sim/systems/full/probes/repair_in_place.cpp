@@ -14,14 +14,14 @@ namespace {
 
 constexpr Duration kRepairMax = seconds(10);
 
-/// A byte on a disk, of which some peer has a copy.
+/// A byte to corrupt, for which some peer has an intact copy.
 struct Target {
   bitcask::FileId file;
   u64 offset = 0;
-  std::string key;  // of a value; empty: the byte is one of an entry
+  std::string key;  // the key if the byte is in a value; empty if it is in a log entry
 };
 
-/// A byte of one of the last entries, which all nodes have in their logs.
+/// Picks a byte of a recent entry that is still in every node's log.
 std::optional<Target> in_entry(const World& world, NodeId id, Prng& prng) {
   const bitcask::Store& store = full_node(world, id).store();
   const u64 last = store.last_index().value;
@@ -34,7 +34,7 @@ std::optional<Target> in_entry(const World& world, NodeId id, Prng& prng) {
   return Target{bitcask::data_file(place.segment), place.offset + prng.below(size), {}};
 }
 
-/// A byte of a live value that has left the log.
+/// Picks a byte of a live value whose entry has been compacted out of the log.
 std::optional<Target> in_value(const World& world, NodeId id, Prng& prng) {
   const bitcask::Store& store = full_node(world, id).store();
   const auto is_in_log = [&](u64 segment) {
@@ -102,7 +102,7 @@ Finding check_repair_in_place(const WatchedWorld& probe) {
   });
   if (!all_are_fit) return probe.checked().skip("repair_in_place", SkipReason::damaged_disk);
   if (any_has_diverged(world)) return probe.checked().skip("repair_in_place", SkipReason::tampered);
-  // The seed chooses one byte of a follower, because a repair costs two starts.
+  // Test only one byte on one follower per seed, because a repair costs two restarts.
   Prng prng{world.options().seed, 0, 0};
   const NodeId id = world.membership().after(world.leader());
   if (world.member_ids().size() < 3 || !world.members().can_spare(id)) {

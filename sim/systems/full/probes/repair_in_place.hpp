@@ -1,5 +1,6 @@
-// Checks that a node repairs one flipped bit where it lies, with a copy from a peer. Without this
-// check, a rebuild from the leader's snapshot would hide a repair that never works.
+// Checks that a node repairs a flipped bit in place using a peer's copy. Otherwise the fallback, a
+// rebuild from the leader's snapshot, could mask a repair path that never works. Does not cover
+// larger corruption or corruption on the leader.
 #pragma once
 
 #include "sim/systems/full/probes/watched_world.hpp"

@@ -12,11 +12,12 @@
 namespace snowflk::sim {
 namespace {
 
-constexpr u64 kOperationsPerWriteMax = 6;  // writes, and as many syncs: its batch and a sync
-                                           // marker, or these and a new segment
-constexpr u64 kWithSnapshotMax = 30;       // syncs, if it also leads to a snapshot and a merge
-constexpr u64 kPerSnapshotMax = 20;        // syncs for each of several snapshots in a row,
-constexpr u64 kWithMergesMax = 120;        // and for all of them
+/// Limit on the disk writes, and on the syncs, for one SET: its batch, a sync marker and possibly a
+/// new segment.
+constexpr u64 kOperationsPerWriteMax = 6;
+constexpr u64 kWithSnapshotMax = 30;  // syncs if it also triggers a snapshot and a merge
+constexpr u64 kPerSnapshotMax = 20;   // syncs per snapshot if it triggers several
+constexpr u64 kWithMergesMax = 120;   // overall cap on syncs
 constexpr std::array<std::string_view, 2> kProbeRead{"GET", "rest"};
 
 bool all_have_applied(const QuiescentProbe& probe) {
@@ -42,7 +43,7 @@ void writes_once(QuiescentProbe& probe, NodeId asked) {
   }
   probe.expect(probe.ask(asked, kProbeWrite),
                fmt::format("n{} did not answer a write within {}", asked.value, print(kAnswerMax)));
-  reads_once(probe, world.membership().after(asked));  // Another node has not applied it yet.
+  reads_once(probe, world.membership().after(asked));  // That node has not applied the write yet.
   const Duration timeout = probe.heartbeat() * 2 + kAnswerMax;
   probe.expect(probe.wait(timeout, [&] { return all_have_applied(probe); }),
                fmt::format("not all nodes applied a write within {}", print(timeout)));
@@ -51,11 +52,11 @@ void writes_once(QuiescentProbe& probe, NodeId asked) {
     const DiskCounters& old = before[world.members().position(node)];
     const u64 writes = probe.disk(node).writes - old.writes;
     const u64 syncs = probe.disk(node).syncs - old.syncs;
-    probe.expect(
-        full_node(world, node).store().is_quiet(),
-        fmt::format("the last batch of n{} has no witness after {}", node.value, print(kSettling)));
-    // A snapshot writes as much as has changed since the one before. Each may lead to a merge,
-    // and that to the next snapshot.
+    probe.expect(full_node(world, node).store().is_quiet(),
+                 fmt::format("the last batch of n{} has no sync marker after {}", node.value,
+                             print(kSettling)));
+    // A snapshot's write count depends on how much has changed, so only syncs are bounded. Each
+    // snapshot may trigger a merge, which triggers another snapshot.
     const u64 taken =
         full_node(world, node).store().snapshots() - snapshots[world.members().position(node)];
     const u64 allowed = std::clamp(kPerSnapshotMax * taken, kWithSnapshotMax, kWithMergesMax);

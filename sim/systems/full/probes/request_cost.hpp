@@ -1,4 +1,5 @@
-// Each member answers one write and one read at once, and the write takes few disk operations.
+// Checks that each member answers a write and a read promptly, and that the write takes few disk
+// operations. Does not measure throughput or bytes written.
 #pragma once
 
 #include "sim/systems/full/probes/quiescent_probe.hpp"

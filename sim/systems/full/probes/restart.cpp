@@ -19,9 +19,10 @@ Finding compare_with_first(const World& world, NodeId id) {
   const auto difference =
       state::first_difference(state::shared_knowledge(first), state::shared_knowledge(other));
   if (!difference) return std::nullopt;
-  return violation_of("same_knowledge",
-                      fmt::format("at rest, {} is {} on n{}, but {} on n{}", difference->part,
-                                  difference->a, first_id.value, difference->b, id.value));
+  return violation_of(
+      "same_knowledge",
+      fmt::format("in a quiescent cluster, {} is {} on n{}, but {} on n{}", difference->part,
+                  difference->a, first_id.value, difference->b, id.value));
 }
 
 }  // namespace
@@ -31,7 +32,7 @@ Finding check_restart(const WatchedWorld& probe) {
   for (const NodeId id : world.member_ids()) {
     if (Finding finding = compare_with_first(world, id)) return finding;
   }
-  // The seed chooses the node, because a start costs as much as the node has stored.
+  // Restart only one node per seed, because recovery time grows with the data.
   const NodeId id = world.members().ids()[world.options().seed % world.members().ids().size()];
   if (!world.host(id).disk.damages().empty()) {
     return probe.checked().skip("same_knowledge", SkipReason::damaged_disk);
@@ -42,7 +43,7 @@ Finding check_restart(const WatchedWorld& probe) {
   const std::string shared_before = state::shared_knowledge(full_node(world, id));
   const LogIndex applied = full_node(world, id).applied_index();
 
-  // The others do not hear of the restart, so they cannot teach the node what it has lost.
+  // Isolate the node so that it cannot relearn lost state from its peers.
   WatchedWorld alone = probe;
   alone.controls().isolate(id);
   alone.controls().crash(id, CrashKind::machine);
@@ -59,13 +60,13 @@ Finding check_restart(const WatchedWorld& probe) {
   if (alone.violation()) return alone.violation();
   if (!is_back) {
     return violation_of("same_knowledge",
-                        fmt::format("n{} does not start after a power cut at rest", id.value));
+                        fmt::format("n{} does not start after a power cut while idle", id.value));
   }
   if (const LogIndex snapshot = full_node(world, id).store().snapshot(); started_from != snapshot) {
     return violation_of(
         "same_knowledge",
-        fmt::format("n{} had a snapshot up to entry {} at rest, but starts from entry {}", id.value,
-                    snapshot.value, started_from.value_or(LogIndex{}).value));
+        fmt::format("n{} had a snapshot up to entry {} while idle, but starts from entry {}",
+                    id.value, snapshot.value, started_from.value_or(LogIndex{}).value));
   }
   const node::Node& node = full_node(alone.world(), id);
   auto difference = state::first_difference(before, state::own_knowledge(node));
@@ -74,7 +75,7 @@ Finding check_restart(const WatchedWorld& probe) {
   }
   if (!difference) return std::nullopt;
   return violation_of("same_knowledge",
-                      fmt::format("{} of n{} was {} at rest, and is {} after a power cut",
+                      fmt::format("{} of n{} was {} while idle, and is {} after a power cut",
                                   difference->part, id.value, difference->a, difference->b));
 }
 

@@ -1,5 +1,6 @@
-// Checks that a node loses nothing by a restart or an install: it knows what the others know, and
-// after a power cut it knows what it knew before, field by field.
+// Property "same_knowledge": restarts and snapshot installs lose no state. All nodes must have the
+// same replicated state, and one node must recover its state field by field after a power loss.
+// Only the fields in `shared_knowledge()` and `own_knowledge()` are compared.
 #pragma once
 
 #include "sim/systems/full/probes/watched_world.hpp"

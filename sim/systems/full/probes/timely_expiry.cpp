@@ -17,7 +17,8 @@ std::string reply_at(WatchedWorld& probe, NodeId node, const std::vector<std::st
   return reply_text(probe.reply_to(node, words));
 }
 
-/// A key gets a span, and all nodes restart after a quiet time.
+/// Sets a TTL, idles, and restarts all nodes. The restart may extend the TTL by only about a
+/// second. Returns a description of the failure, or an empty string.
 std::string flaw_of_restart(WatchedWorld probe) {
   const World& world = probe.world();
   const NodeId node = world.member_ids().back();
@@ -32,9 +33,9 @@ std::string flaw_of_restart(WatchedWorld probe) {
     return raft != nullptr && !raft->leader().nobody();
   };
   if (!probe.wait(options.election_timeout_max * 4, is_led)) return "";
-  const Duration asking = options.heartbeat_interval * 22;  // The leader asks for all clocks.
+  const Duration asking = options.heartbeat_interval * 22;  // The leader polls all clocks.
   probe.run_for(asking);
-  // A node that repairs itself reports no time, and the majority that had the log's may need it.
+  // A node under repair reports no time, so there may be no majority to advance the log's clock.
   if (probe.found_damage()) return "";
   const i64 counted_ms = (milliseconds(2500) + asking).value / milliseconds(1).value * 95 / 100;
   const i64 left = parse_integer(reply_at(probe, node, {"PTTL", "lasting"})).value_or(0);
@@ -68,7 +69,7 @@ std::string flaw_of_expiry(WatchedWorld& probe) {
   }
   probe.run_for(milliseconds(200));
   const auto left = parse_integer(reply_at(probe, node, {"PTTL", "brief"}));
-  // Without the agreement of a majority, time stands still under a leader whose clock is behind.
+  // Without `agrees_on_time`, log time stands still under a leader whose clock is behind.
   if (!world.options().node.agrees_on_time) {
     for (const std::string& key : keys) reply_at(probe, node, {"PERSIST", key});
     reply_at(probe, node, {"DEL", "brief"});
@@ -76,7 +77,7 @@ std::string flaw_of_expiry(WatchedWorld& probe) {
   }
   if (left && *left > 230) return fmt::format("a key had {} of 400 ms left after 200 ms", *left);
   probe.run_for(milliseconds(260));
-  if (reply_at(probe, node, {"EXISTS", "brief"}) == "1") return "a key outlived its deadline";
+  if (reply_at(probe, node, {"EXISTS", "brief"}) == "1") return "a key outlived its expiry time";
   const bool is_reaped = probe.wait(seconds(10), [&] {
     return std::ranges::all_of(world.member_ids(),
                                [&](NodeId id) { return deadlines_of(id).size() == 0; });
@@ -93,7 +94,7 @@ std::string flaw_of_expiry(WatchedWorld& probe) {
 Finding check_expiry(WatchedWorld& probe) {
   const std::string flaw = flaw_of_expiry(probe);
   if (flaw.empty() || probe.violation() || probe.found_damage()) return std::nullopt;
-  return violation_of("timely_expiry", "the cluster was at rest, but " + flaw);
+  return violation_of("timely_expiry", "the cluster was quiescent, but " + flaw);
 }
 
 }  // namespace snowflk::sim

@@ -1,12 +1,12 @@
-// In a healthy cluster without writes, a key counts down, expires in time, and gives its memory
-// back.
+// Checks that in a healthy cluster with no writes, a key's TTL counts down, the key expires on
+// time, and its memory is freed. Early expiry is checked by NoEarlyExpiry.
 #pragma once
 
 #include "sim/systems/full/probes/watched_world.hpp"
 
 namespace snowflk::sim {
 
-/// Afterwards no key has a deadline, so the cluster can be idle. REQUIRES: it is quiescent.
+/// Leaves no key with a TTL, so that the cluster can go idle. REQUIRES: the cluster is quiescent.
 Finding check_expiry(WatchedWorld& probe);
 
 }  // namespace snowflk::sim

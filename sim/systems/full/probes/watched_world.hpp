@@ -1,5 +1,5 @@
-// A copy of a world on which a check tries something. All checks of the run watch it too, so a
-// probe ends at the first violation, and a node that loops cannot keep it going for ever.
+// A copy of a world for a probe to experiment on. A copy of the run's checkers observes it, so the
+// probe stops at the first violation and a livelocked node cannot make it run forever.
 #pragma once
 
 #include <optional>
@@ -16,7 +16,7 @@ namespace snowflk::sim {
 
 class WatchedWorld {
  public:
-  /// Borrows `checks`, and so do its copies.
+  /// `checks` must outlive this object and its copies.
   WatchedWorld(const World& world, Checks& checks)
       : world_(world), checks_(checks.clone()), of_run_(&checks) {
     checks_->stop_probing();
@@ -29,10 +29,10 @@ class WatchedWorld {
   void end_workload() { world_.limit_operations(0); }
   void hasten() { sim::hasten(world_); }
 
-  /// False: no event is due by `end`, or a check has found a violation.
+  /// Runs one event. Returns false if none is due by `end` or a violation has been found.
   bool step(VirtualTime end);
   void run_for(Duration span);
-  /// Whether `ready` holds within `span`.
+  /// Runs until `ready` returns true. Returns false if that does not happen within `span`.
   template <class Ready>
   bool wait(Duration span, Ready&& ready) {
     const VirtualTime end = world_.now() + span;
@@ -44,16 +44,16 @@ class WatchedWorld {
   /// Compares the keys and values of all nodes with the committed log.
   void look() { checks_->look(world_); }
 
-  /// What the checks have found.
+  /// The first violation found in this copy, if any.
   [[nodiscard]] const Finding& violation() const { return checks_->violation(); }
-  /// Whether a node has found damage that the simulator has done.
+  /// Returns true if a node has detected injected corruption.
   [[nodiscard]] bool found_damage() const { return found_damage_; }
-  /// How often a node has heard TimeoutNow.
+  /// The number of TimeoutNow messages received by any node.
   [[nodiscard]] u64 timeouts_now() const { return timeouts_now_; }
-  /// Sends a command, and waits for its reply in RESP2. Empty: it was not executed, or not
-  /// answered.
+  /// Sends a command and waits for its RESP2 reply. Returns an empty string if the command was not
+  /// executed or timed out.
   std::string reply_to(NodeId node, const std::vector<std::string_view>& words);
-  /// Keeps this world as it is now, for the page of the failure.
+  /// Saves the current world for the violation's HTML report.
   void keep_copy(const Violation& violation) const;
 
  private:

@@ -37,10 +37,9 @@ Finding check_scan(WatchedWorld& probe) {
   } while (cursor != "0");
   probe.checked().note("whole_scan");
   if (listed == keys) return std::nullopt;
-  return violation_of(
-      "whole_scan",
-      fmt::format("at rest, a scan has listed {} keys, which are not the {} of the store",
-                  listed.size(), keys.size()));
+  return violation_of("whole_scan", fmt::format("in a quiescent cluster, a scan has listed {} "
+                                                "keys, which differ from the {} in the store",
+                                                listed.size(), keys.size()));
 }
 
 }  // namespace snowflk::sim

@@ -1,4 +1,5 @@
-// At rest, a scan that asks one member after another returns each key exactly once.
+// Checks that a SCAN returns each key exactly once, even if every call goes to a different member.
+// Does not cover scans with concurrent writes.
 #pragma once
 
 #include "sim/systems/full/probes/watched_world.hpp"

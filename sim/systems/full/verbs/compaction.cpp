@@ -30,7 +30,8 @@ bool compact_starting_logs(RunState& run) {
     const auto wait = [&](auto is_done) {
       const auto done = [&] { return is_done(full_node(run.world, id)); };
       return run.run_until(run.world.now() + kTimeout, kTimeout, done) ||
-             (!run.violation && run.mistake(step, "the node does not get to this snapshot"));
+             (!run.violation &&
+              run.mistake(step, "the node did not complete this snapshot in time"));
     };
     const LogIndex commit = run.scenario->start[id.value - 1].commit_index;
     if (!wait([&](const node::Node& node) { return node.applied_index() >= commit; })) return false;

@@ -1,15 +1,15 @@
-// Snapshots that a scenario asks for.
+// Support for snapshots requested by a scenario.
 #pragma once
 
 #include "sim/scenario/run/run_state.hpp"
 
 namespace snowflk::sim::scenario {
 
-/// Why the node cannot execute `compact`; empty: it can.
+/// Returns the reason the node cannot execute `compact`, or an empty string if it can.
 std::string_view why_no_compaction(const RunState& run, const CompactArgs& compact, NodeId id);
 
-/// The nodes make the snapshots of `start` themselves, so that the checks have seen all entries.
-/// Meanwhile no timer fires.
+/// Creates the snapshots in the scenario's `start` section, with timers paused. The nodes take them
+/// themselves so that the checkers see every entry first.
 bool compact_starting_logs(RunState& run);
 
 }  // namespace snowflk::sim::scenario

@@ -1,4 +1,4 @@
-// Verbs that lose, copy, restore or replace a node's directory, or change its state.
+// Scenario verbs that wipe, copy, restore or replace a node's data directory, or corrupt its state.
 #include <array>
 
 #include <fmt/format.h>
@@ -51,11 +51,11 @@ bool do_diverge(RunState& run, const Step& step) {
 bool do_replace(RunState& run, const Step& step) {
   for (const NodeId node : nodes_of(run, step)) {
     if (!waits_for_replacement(run.world, node)) {
-      return run.mistake(
-          step, fmt::format("{} does not wait with a new directory", run.bindings.print(node)));
+      return run.mistake(step, fmt::format("{} is not waiting for a new directory to be admitted",
+                                           run.bindings.print(node)));
     }
     if (!ask_to_replace(run.world, run.controls(), node, directory_of(run.world, node))) {
-      return run.mistake(step, "no other node serves");
+      return run.mistake(step, "no other node is available");
     }
   }
   return true;
@@ -69,14 +69,14 @@ constexpr std::array kVerbsOfDirectories{
              "Copies the directories of these nodes, as a snapshot of a virtual machine does",
              {.story = "directory is copied"}),
     verb_row(Verb::roll_back, "roll_back", kNodes, do_roll_back,
-             "Kills these processes and sets their directories back to the last copy",
+             "Kills these processes and rolls their directories back to the last copy",
              {.is_fault = always, .story = "set back to an older copy"}),
     verb_row(Verb::diverge, "diverge", kNodes, do_diverge,
-             "These nodes silently get another value of the key that the command MSET planted "
-             "wrong planted right has written",
+             "Silently corrupts one key on these nodes. Write it first with the command MSET "
+             "planted wrong planted right",
              {.is_fault = always, .story = "state is silently corrupted"}),
     verb_row(Verb::replace, "replace", kNodes, do_replace,
-             "Another node is asked to admit the new directories of these nodes, as with snowflk "
+             "Asks another node to admit the new directories of these nodes, as with snowflk "
              "member replace",
              {.story = "replace"}),
 };

@@ -1,5 +1,5 @@
-// Verbs that change the members, transfer the leadership, and call in sessions. Each is a proposal
-// with words that the script cannot know.
+// Scenario verbs for membership changes, leadership transfer and session calls. Each proposes a
+// command with arguments that are known only at run time, such as directory and session ids.
 #include <array>
 #include <sstream>
 
@@ -17,7 +17,7 @@ namespace {
 
 using Changes = std::vector<std::pair<std::string, NodeId>>;
 
-/// Nothing unless `text` is like "promote 4 remove 1".
+/// Parses text such as "promote 4 remove 1". Returns nullopt if it is invalid.
 std::optional<Changes> changes_in(const std::string& text, u32 nodes) {
   Changes changes;
   std::istringstream words{text};
@@ -102,17 +102,17 @@ bool do_call(RunState& run, const Step& step) {
 constexpr std::array kVerbsOfMembers{
     verb_row<RequestArgs>(
         Verb::change, "change", kText, do_change,
-        "An operator asks for this change of the members: \"add 4\", or \"promote 4 remove 1\"",
+        "An operator requests a membership change: \"add 4\", or \"promote 4 remove 1\"",
         {.value = field<&RequestArgs::membership_change>,
          .may_have = {"to", "as"},
          .wrong = wrong_change}),
     verb_row<RequestArgs>(Verb::transfer, "transfer", kNode, do_transfer,
-                          "An operator asks the leader to hand over to this node",
+                          "An operator requests a leadership transfer to this node",
                           {.may_have = {"ask", "as"}}),
     verb_row<RequestArgs>(
         Verb::call, "call", kScalars, do_call,
-        "A client sends a command in the session that a proposal has opened: its name, the number "
-        "of the call, and the command: [\"s\", 1, \"INCR\", \"x\"]",
+        "A client sends a command in a session. Give the name of the proposal that opened the "
+        "session, the call's sequence number, and the command: [\"s\", 1, \"INCR\", \"x\"]",
         {.value = field<&RequestArgs::command>, .may_have = {"to", "as"}, .wrong = wrong_call}),
 };
 

@@ -1,6 +1,6 @@
-// Verbs that damage what lies on a disk: a bit, a sector, a page, a range, a file.
+// Scenario verbs that corrupt a bit, sector, page, byte range or file on a node's disk.
 //
-// A page is named by the entry of the log that it holds, or by a file and a byte of it.
+// A page is identified either by a log entry that it holds, or by a file name and byte offset.
 #include <array>
 
 #include <fmt/format.h>
@@ -23,7 +23,7 @@ std::optional<ParseError> wrong_by_file(const StepText& text) {
                                            name_of(text.step.verb)));
   }
   if (text.has("other")) {
-    return text.error("other", "beside \"file\", \"other_file\" names the other page");
+    return text.error("other", "with \"file\", \"other_file\" names the other page");
   }
   if (!is_misdirected(text.step.verb) || text.has("other_file")) return std::nullopt;
   return text.lacks("other_file");
@@ -32,11 +32,11 @@ std::optional<ParseError> wrong_by_file(const StepText& text) {
 std::optional<ParseError> wrong_by_entry(const StepText& text) {
   if (!text.has("entry")) return text.lacks("entry", "file");
   if (is_misdirected(text.step.verb) && !text.has("other")) return text.lacks("other");
-  // Only `rot` can hit a byte of an entry; the other verbs hit its whole page.
+  // Only the "rot" verb can target a byte within an entry; the others affect its whole page.
   for (const std::string_view key : {"byte", "other_file", "other_byte"}) {
     if (!text.has(key) || text.step.verb == Verb::rot) continue;
     return text.error(
-        key, fmt::format("beside \"{}\", \"{}\" needs \"file\"", name_of(text.step.verb), key));
+        key, fmt::format("with \"{}\", \"{}\" needs \"file\"", name_of(text.step.verb), key));
   }
   return std::nullopt;
 }
@@ -61,7 +61,7 @@ std::string describe_page_step(const RunState& run, const Step& step) {
           : fmt::format(", and byte {} of {}", damage.other_offset, damage.other_file));
 }
 
-/// REQUIRES: `name` is the name of a file of a node. The parser has checked that.
+/// REQUIRES: `name` is a valid data file name, which the scenario parser has checked.
 bitcask::FileId file_named(std::string_view name) {
   const auto file = bitcask::parse_file_name(name);
   SNOWFLK_ASSERT(file);
@@ -100,14 +100,15 @@ SectorFaultKind sector_fault_of(Verb verb) {
   return SectorFaultKind::bad_sector;
 }
 
-/// Wrong bytes in a batch without a sync marker can look like a torn write, so no swarm draws them.
+/// Corruption in a batch without a sync marker can look like a torn write, so it is outside the
+/// fault model.
 bool may_lack_sync_marker(const Host& host, const DiskBlemished& blemish, VirtualTime now) {
   if (blemish.kind == SectorFaultKind::bad_sector) return false;
   if (!host.disk.is_unsettled(blemish.file, blemish.offset)) return false;
   return !had_time_for_sync_marker(host, now) || (host.is_deadline_held() && host.is_due(now));
 }
 
-/// Only one sector of the page goes bad. The other faults hit the whole page.
+/// A bad sector affects one sector of the page. The other faults affect the whole page.
 bool do_sector_fault_by_file(RunState& run, const Step& step) {
   const auto& damage = step.args<DamageArgs>();
   DiskBlemished blemish{.kind = sector_fault_of(step.verb),
@@ -184,38 +185,36 @@ bool do_mend(RunState& run, const Step& step) {
 }
 
 constexpr std::array kVerbsOfPages{
-    verb_row<DamageArgs>(
-        Verb::rot, "rot", kNode, do_rot,
-        "One bit flips on the platter: in an entry of this node's log, or in a byte of a file",
-        {.may_have = {"file", "entry", "byte"},
-         .wrong = wrong_page,
-         .is_fault = always,
-         .tell = describe_page_step}),
+    verb_row<DamageArgs>(Verb::rot, "rot", kNode, do_rot,
+                         "Flips one bit on this node's disk, in a log entry or at a file offset",
+                         {.may_have = {"file", "entry", "byte"},
+                          .wrong = wrong_page,
+                          .is_fault = always,
+                          .tell = describe_page_step}),
     verb_row<DamageArgs>(
         Verb::bad_sector, "bad_sector", kNode, do_sector_fault,
-        "Reads fail on the page that holds an entry, or on the sector of a byte of a file",
+        "Reads fail on the disk page that holds a log entry, or on the sector at a file offset",
         {.may_have = {"file", "entry", "byte"},
          .wrong = wrong_page,
          .is_fault = always,
          .tell = describe_page_step}),
     verb_row<DamageArgs>(
         Verb::stale_read, "stale_read", kNode, do_sector_fault,
-        "The page of an entry, or of a byte of a file, reads as it was before it was written",
+        "Reads of the disk page at a log entry or file offset return its old contents",
         {.may_have = {"file", "entry", "byte", "once"},
          .wrong = wrong_page,
          .is_fault = always,
          .tell = describe_page_step}),
     verb_row<DamageArgs>(
         Verb::misdirected_read, "misdirected_read", kNode, do_sector_fault,
-        "Reads of the page of an entry, or of a byte of a file, return another page",
+        "Reads of the disk page at a log entry or file offset return another page",
         {.may_have = {"file", "entry", "byte", "other", "other_file", "other_byte"},
          .wrong = wrong_page,
          .is_fault = always,
          .tell = describe_page_step}),
     verb_row<DamageArgs>(
         Verb::misdirected_write, "misdirected_write", kNode, do_sector_fault,
-        "The page of an entry, or of a byte of a file, was written over another page, and not to "
-        "its own place",
+        "The write of the disk page at a log entry or file offset lands on another page",
         {.may_have = {"file", "entry", "byte", "other", "other_file", "other_byte"},
          .wrong = wrong_page,
          .is_fault = always,
@@ -231,19 +230,19 @@ constexpr std::array kVerbsOfPages{
          .is_fault = always,
          .tell = describe_range_step}),
     verb_row<DamageArgs>(Verb::stale_range, "stale_range", kNode, do_damage_range,
-                         "Cuts the power of this machine if it runs, and gives a range of a file "
-                         "the older content of its blocks",
+                         "Cuts the power of this machine if it runs, and reverts a range of a file "
+                         "to the previous contents of its blocks",
                          {.needs = {"file"},
                           .may_have = {"byte", "bytes"},
                           .is_fault = always,
                           .tell = describe_range_step}),
     verb_row<DamageArgs>(
         Verb::truncate_file, "truncate_file", kNode, do_damage_range,
-        "Cuts the power of this machine if it runs, and cuts a file off at a byte",
+        "Cuts the power of this machine if it runs, and truncates a file at a byte offset",
         {.needs = {"file"}, .may_have = {"byte"}, .is_fault = always, .tell = describe_range_step}),
     verb_row(Verb::mend, "mend", kNodes, do_mend,
-             "Undoes what bad, stale and misdirected pages and lost files did to these nodes; rot, "
-             "damaged ranges and wipes stay",
+             "Clears bad sectors and stale or misdirected pages on these nodes, and restores lost "
+             "files; bit flips, damaged ranges and wipes are permanent",
              {.story = "disk mended", .needs_effect = true}),
 };
 

@@ -1,7 +1,7 @@
-// A step is bounded: it applies at most as many entries, and writes at most as many bytes of
-// replies, as Options allow (core/node/api/options.hpp). A node that did all due work in one step
-// would hear nothing meanwhile, and its followers would start an election. If work is left over,
-// the node must ask for another step at once. Otherwise the rest would wait for the next input.
+// Checks that a step respects the limits on applied entries and reply bytes
+// (core/node/api/options.hpp). An unbounded step would block the event loop and could trigger an
+// election. A node that hits a limit must request another step immediately, or the remaining work
+// would wait for the next input. Counts work only; does not measure CPU time.
 #pragma once
 
 #include <array>
@@ -17,13 +17,13 @@ class BoundedSteps {
       : applies_max_(node.applies_per_step_max), reply_bytes_max_(node.reply_bytes_per_step_max) {}
 
   [[nodiscard]] Finding observe(const StepView& view) const;
-  /// A message renews neither the budget for work nor the space for computed values.
-  /// REQUIRES: a full node.
+  /// Checks the limits on applied bytes and on memory for computed values. These budgets must not
+  /// be reset by an incoming message. REQUIRES: a full node.
   Finding observe_work(const StepView& view);
 
  private:
   struct Spent {
-    u64 applied_bytes = 0;  // since the last input that was no message
+    u64 applied_bytes = 0;  // since the last input other than a message
     u64 derived_bytes = 0;
   };
   std::array<Spent, kNodesMax> spent_{};

@@ -11,10 +11,10 @@
 namespace snowflk::sim {
 namespace {
 
-/// A drawn waiting time is at most this many times its mean (sim/base/random.hpp).
+/// A random delay is at most this many times its mean (sim/base/random.hpp).
 constexpr i64 kLongestTail = 44;
 
-/// Whether nodes are only stopped and started, one by one, and messages only take time.
+/// Returns true if the world's only faults are rolling restarts and short message delays.
 bool has_only_stops(const WorldOptions& options) {
   if (!options.faults.stop_one_by_one || options.faults.stop_every == Duration{0}) return false;
   bool others = false;
@@ -29,13 +29,13 @@ bool has_only_stops(const WorldOptions& options) {
         network.queue_max, disk.write_error_ppm, disk.sync_error_ppm, disk.read_error_ppm}) {
     others |= share != 0;
   }
-  // A request must outlast the elections that stops lead to.
+  // The request timeout must outlast the elections that the restarts cause.
   const Duration elections = options.node.election_timeout_max * 8;
-  // A stopping leader stays for a heartbeat after it has heard of the next one. By then, the others
-  // must know it too, and what they forwarded must have arrived.
+  // A stopping leader lingers for one heartbeat after learning of its successor. That must be
+  // enough for the other nodes to learn of it too, and for their forwarded requests to arrive.
   const Duration slowest = network.delay_min + network.delay_mean * kLongestTail;
   const bool quick = slowest * 2 <= options.node.heartbeat_interval;
-  // A node that has no space to park a request passes its refusal on.
+  // A node that cannot queue a request until there is a new leader returns an error instead.
   const u64 requests = u64{options.workload.clients} * options.workload.pipeline;
   others |= options.node.parked_requests_max < requests;
   return !others && quick && disk.capacity_bytes == 0 && options.node.request_timeout >= elections;
@@ -55,7 +55,7 @@ Finding CleanStops::observe(const StepView& view) {
   if (view.booted) told_[view.node.value - 1].reset();
   if (view.told_to_stop) told_[view.node.value - 1] = view.clock;
   only_stops_ &= view.undisturbed;
-  // A program that is too old for its log halts by itself. To the others that is a crash.
+  // A binary that is too old for its log exits unprompted, which looks like a crash to its peers.
   only_stops_ &= view.halt.empty() || told_[view.node.value - 1].has_value();
   if (only_stops_ && !view.replies.empty()) {
     if (Finding finding = answers(view)) return finding;
@@ -96,19 +96,21 @@ Finding CleanStops::halts(const StepView& view) const {
   const node::Halt& halt = view.halt.front();
   const bool in_time = view.clock - *told_[view.node.value - 1] < grace_;
   if (halt.kind != node::HaltKind::stopped || halt.given_up == 0 || !in_time) return std::nullopt;
-  return unanswered(fmt::format(
-      "node {} was told to stop, and ended at {} without an answer to {} accepted requests, though "
-      "it had more time",
-      view.node.value, text_of(view.at), halt.given_up));
+  return unanswered(
+      fmt::format("node {} was told to stop, and exited at {} without an answer to {} accepted "
+                  "requests, though "
+                  "it had more time",
+                  view.node.value, text_of(view.at), halt.given_up));
 }
 
-/// The others may hear of the next leader later than the old one does, and still forward to it.
+/// The old leader must not exit as soon as it learns of its successor: other nodes may still be
+/// forwarding requests to it.
 Finding CleanStops::lingers(const StepView& view) const {
   const std::size_t at = view.node.value - 1;
   if (!handed_over_[at] || view.clock - *told_[at] >= grace_ / 2) return std::nullopt;
   if (!has_event<raft::LeaderFollowed>(view.events)) return std::nullopt;
   return unanswered(
-      fmt::format("node {} gave up its leadership at {} by its clock, and ended as soon as it "
+      fmt::format("node {} gave up its leadership at {} by its clock, and exited as soon as it "
                   "heard of the next leader",
                   view.node.value, text_of(*handed_over_[at])));
 }
@@ -117,8 +119,8 @@ Finding CleanStops::answers(const StepView& view) const {
   for (const node::Reply& reply : view.replies) {
     const auto decoded = machine::decode_reply(reply.reply);
     if (!decoded || decoded->head().kind != machine::ReplyKind::error) continue;
-    // A node that is itself stopping may pass the refusal on: it cannot wait for the next leader.
-    // So may one whose leader has answered a later command of the client, which keeps their order.
+    // Relaying a "no leader" error is allowed if this node is stopping too, or if the leader has
+    // answered a later command from the same client, since a retry would then reorder them.
     const bool passes_on = peek_kind(view.heard) == wire::kKindOf<wire::ForwardReply> &&
                            as_text(view.heard).contains(machine::kNoLeaderText) &&
                            !told_[view.node.value - 1];

@@ -1,5 +1,6 @@
-// What a client may expect of a node that an operator stops: it answers first, and lets another
-// lead (docs/run/SERVER.md, SIGTERM).
+// Checks graceful shutdown (docs/run/SERVER.md, SIGTERM): the node answers the requests it has
+// accepted, gives up leadership, and exits within the grace period. Errors seen by clients are
+// checked only in worlds whose sole fault is a rolling restart.
 #pragma once
 
 #include <optional>
@@ -24,9 +25,10 @@ class CleanStops {
   [[nodiscard]] Finding answers(const StepView& view) const;
 
   Duration grace_;
-  bool only_stops_ = false;                   // nothing else in this world can cost an answer
-  std::vector<std::optional<Instant>> told_;  // by id - 1: when by its own clock
-  std::vector<std::optional<Instant>> handed_over_;  // likewise: when it stepped down
+  bool only_stops_ = false;  // true if graceful stops are the only faults
+  // When each node was asked to stop, on its own clock. Indexed by id - 1.
+  std::vector<std::optional<Instant>> told_;
+  std::vector<std::optional<Instant>> handed_over_;  // when each node then stepped down
 };
 
 }  // namespace snowflk::sim

@@ -8,7 +8,7 @@
 namespace snowflk::sim {
 namespace {
 
-/// Null: the node waits for nothing.
+/// Describes the failure if the node's current wait never ended. Null if it is not waiting.
 const char* open_work(const node::Node& node, bool reads) {
   if (node.unanswered() != 0) return "never answer a request";
   const raft::Raft* raft = node.raft();
@@ -18,7 +18,7 @@ const char* open_work(const node::Node& node, bool reads) {
   return node.options().check_quorum || reads || writes ? "never step down" : nullptr;
 }
 
-/// Null: all has ended in time.
+/// Steps an isolated copy of the node. Returns a failure description, or null if it finishes.
 const char* wait_alone(const Host& host, node::Now now, bool stops, CheckedProperties& checked) {
   constexpr u64 kStepsMax = 100'000;
   node::Node copy = full_node(host);
@@ -36,7 +36,8 @@ const char* wait_alone(const Host& host, node::Now now, bool stops, CheckedPrope
     const char* open = stops ? "not stop in time" : open_work(copy, host.disk.is_reading());
     const Instant asked = effects.deadline;
     if (open == nullptr || asked > limit || steps == kStepsMax) return open;
-    // A leader notices some timeouts only with its next heartbeat.
+    // Wake the node early to detect a timeout that fires before its requested deadline. Allow one
+    // heartbeat of slack, because a leader checks some timeouts only when it sends heartbeats.
     const Instant early = asked - options.heartbeat_interval;
     const bool is_early = asked > now.monotonic + options.heartbeat_interval;
     now.monotonic = is_early ? early : std::max(now.monotonic, asked);

@@ -1,5 +1,6 @@
-// A node waits for nothing for ever. A copy of it hears neither from a peer nor from its disk, and
-// is woken when it asks for that. It must answer all requests, and end what needs the others.
+// Property "ends_in_time": every wait has a timeout. A copy of the node is cut off from its peers
+// and its disk and receives only timer wake-ups. It must still answer all pending requests and,
+// where required, step down. Does not verify the contents of the replies.
 #pragma once
 
 #include "sim/base/step_view.hpp"
@@ -7,7 +8,7 @@
 
 namespace snowflk::sim {
 
-/// With `stops`, the copy is first told to stop. REQUIRES: a full node.
+/// If `stops` is set, the copy is asked to shut down and must exit in time. REQUIRES: a full node.
 Finding ends_in_time(const Host& host, VirtualTime at, bool stops, CheckedProperties& checked);
 
 }  // namespace snowflk::sim

@@ -34,7 +34,8 @@ Finding fresh_reads(const World& world, const StepView& view, LogIndex applied) 
   if (view.raft == nullptr || view.applied >= applied || !view.halt.empty()) return std::nullopt;
   if (view.raft->leader().nobody() || world.options().type != &kv::key_value_type()) return {};
   const bool is_suspect = view.role == raft::Role::leader || view.state->unanswered() != 0;
-  if (!is_drawn_for_copy(view, is_suspect ? 32 : 256)) return std::nullopt;
+  const u64 steps_per_probe = is_suspect ? 32 : 256;
+  if (!is_drawn_for_copy(view, steps_per_probe)) return std::nullopt;
   view.note_checked("fresh_reads");
   std::vector<std::byte> read;
   const bool is_valid =
@@ -53,10 +54,10 @@ Finding fresh_reads(const World& world, const StepView& view, LogIndex applied) 
       return violation_of(
           "fresh_reads",
           fmt::format(
-              "node {} would answer a read of {} from entry {}, but entry {} was applied before",
+              "node {} would answer a read at {} from entry {}, but entry {} was applied before",
               view.node.value, text_of(view.at), copy.applied_index().value, applied.value));
     }
-    // The messages are so late that the node repeats its question.
+    // Delay the messages long enough for the node to retry its ReadIndex request.
     now.monotonic = view.clock + copy.options().heartbeat_interval * 2;
   }
   return std::nullopt;

@@ -1,7 +1,8 @@
-// A node that lacks an applied entry would answer no read now, whether or not a client asks.
+// Probes for stale reads without depending on a client reading at the right moment.
 //
-// A copy of the node gets a read, and then the messages that are in flight to it. They were all
-// sent before the read, so none of them can confirm it.
+// A copy of a lagging node receives a read, followed by the messages in flight to it. Those were
+// sent before the read, so none can confirm it, and the copy must not serve the read while it lags.
+// Runs only on sampled steps, and only for the key-value store.
 #pragma once
 
 #include "sim/base/step_view.hpp"
@@ -10,7 +11,7 @@ namespace snowflk::sim {
 
 class World;
 
-/// `applied`: the last entry that any node has applied. REQUIRES: a full node.
+/// `applied` is the highest index that any node has applied. REQUIRES: a full node.
 Finding fresh_reads(const World& world, const StepView& view, LogIndex applied);
 
 }  // namespace snowflk::sim

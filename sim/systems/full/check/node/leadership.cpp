@@ -10,7 +10,7 @@
 namespace snowflk::sim {
 namespace {
 
-/// In bytes of payload. A log with less space than this counts as full.
+/// A log with less free payload space than this counts as full.
 constexpr u64 kFreeBytesMin = 4096;
 
 }  // namespace
@@ -26,7 +26,7 @@ Finding OrderlyTransfers::observe(const StepView& view) {
     if (raft.progress(target).match_index == raft.log().last_index()) continue;
     return violation_in(
         view, "orderly_transfers",
-        "hands over to node " + text_of(target) + ", which lacks entries of its log");
+        "transfers leadership to node " + text_of(target) + ", which lacks entries of its log");
   }
   Instant& begun = begun_[view.node.value - 1];
   bool appends = false;
@@ -40,10 +40,11 @@ Finding OrderlyTransfers::observe(const StepView& view) {
         begun = view.clock;
       });
   if (view.deadline > begun + raft.options().election_timeout_max) {
-    return violation_in(view, "orderly_transfers", "does not give up its transfer in time");
+    return violation_in(view, "orderly_transfers",
+                        "does not abort its leadership transfer in time");
   }
   if (!appends) return std::nullopt;
-  return violation_in(view, "orderly_transfers", "takes a write while it hands over");
+  return violation_in(view, "orderly_transfers", "accepts a write during a leadership transfer");
 }
 
 Finding removed_stays_out(const StepView& view) {
@@ -57,16 +58,16 @@ Finding removed_stays_out(const StepView& view) {
   const raft::Raft& raft = *view.raft;
   const raft::Configuration& members = raft.configuration();
   if (members.votes(view.node) || (!members.has(view.node) && raft.is_changing())) return {};
-  // Only a starting log can make a voter a learner. The node is needed until that is committed.
+  // Only a preloaded log can demote a voter to a learner. It may campaign until that is committed.
   const bool is_initial_member = !view.state->options().joins;
   if (is_initial_member && members.has(view.node) && raft.configuration_index() > view.commit) {
     return {};
   }
-  return violation_in(view, "removed_stays_out", "asks for votes, though it is no voter");
+  return violation_in(view, "removed_stays_out", "asks for votes, though it is not a voter");
 }
 
-// A leader may run out of space at the end of a step, when the next batch is made. So it has one
-// more step to react.
+// A leader may run out of space while building a batch at the very end of a step, so it is given
+// one more step to react.
 Finding LeaderHasRoom::observe(const StepView& view) {
   const raft::Raft* raft = view.raft;
   const bool leads = raft != nullptr && raft->role() == raft::Role::leader;
@@ -79,7 +80,7 @@ Finding LeaderHasRoom::observe(const StepView& view) {
   if (!full || !before) return std::nullopt;
   return violation_of(
       "leader_has_room",
-      fmt::format("node {} still leads, but has no room for another entry at {}, in term {}",
+      fmt::format("node {} still leads, but has no disk space for another entry at {}, in term {}",
                   view.node.value, text_of(view.at), view.term.value));
 }
 

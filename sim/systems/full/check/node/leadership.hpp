@@ -1,4 +1,4 @@
-// Rules on who may lead, and on how a leader gives way.
+// Checks leadership transfer and who may campaign or lead. Does not verify that transfers succeed.
 #pragma once
 
 #include <array>
@@ -15,13 +15,13 @@ class OrderlyTransfers {
   Finding observe(const StepView& view);
 
  private:
-  std::array<Instant, kNodesMax> begun_{};  // the last transfer of each node, by its clock
+  std::array<Instant, kNodesMax> begun_{};  // start of each node's last transfer, on its own clock
 };
 
-/// A node that knows of its removal asks for no votes, and neither does a learner.
+/// Checks that neither a learner nor a node that knows it was removed requests votes.
 Finding removed_stays_out(const StepView& view);
 
-/// A leader whose disk has no space for entries gives way to a node that has space.
+/// Checks that a leader steps down when its disk is full, unless it is the only voter.
 class LeaderHasRoom {
  public:
   Finding observe(const StepView& view);

@@ -12,8 +12,8 @@
 namespace snowflk::sim {
 namespace {
 
-/// Whether the promise of `voter` lasts as long as `leader` counts on it, if both clocks keep their
-/// rates. A lost directory or an older copy has lost its promise too.
+/// Returns true if `voter` withholds its vote for as long as `leader` assumes, given constant clock
+/// rates. A voter whose data directory was wiped or rolled back is exempt.
 bool keeps_promise(const Host& voter, const raft::Raft& as, const Host& leader, VirtualTime now) {
   const raft::Raft& raft = *leader.node->raft();
   if (!raft.configuration().votes(voter.id) || voter.rolled_back) return true;
@@ -29,7 +29,7 @@ i64 larger_drift(const Host& one, const Host& other) {
   return std::max(std::abs(one.clock.drift_ppm()), std::abs(other.clock.drift_ppm()));
 }
 
-/// What the lease of `holder` needs of `other`, whether or not a client reads now. Both run Raft.
+/// Checks `other` against the lease of `holder`. REQUIRES: both nodes are running Raft.
 Finding check_lease(const Host& holder, const Host& other, VirtualTime now, i64 drift_ppm_max,
                     CheckedProperties& checked) {
   checked.note("exclusive_lease");

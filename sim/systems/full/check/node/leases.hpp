@@ -1,5 +1,6 @@
-// While a leader has a lease, no other node leads a later term or commits more, and no voter is
-// free to vote.
+// Checks leader leases. While a leader holds one, no other node leads a later term or has a higher
+// commit index, and the voters that granted it withhold their votes for as long as the leader
+// assumes. The last condition is not checked if clock drift exceeds the configured bound.
 #pragma once
 
 #include "sim/base/step_view.hpp"
@@ -9,16 +10,16 @@ namespace snowflk::sim {
 class World;
 struct Host;
 
-/// Whether `voter`, if it had the Raft `as`, would be free to vote while the leader counts on it.
+/// Returns true if `voter`, in Raft state `as`, could vote before its lease grant expires.
 bool breaks_a_lease(const World& world, const Host& voter, const raft::Raft& as);
 
 class Leases {
  public:
-  /// After each step of a node. REQUIRES: the world's nodes use leases.
+  /// Call after every node step. REQUIRES: leases are enabled.
   Finding observe(const World& world, NodeId stepped, CheckedProperties& checked);
 
  private:
-  u32 may_lead_ = 0;  // the nodes that led after their last step, as bits
+  u32 may_lead_ = 0;  // bitmask of the nodes that were leader after their last step
 };
 
 }  // namespace snowflk::sim

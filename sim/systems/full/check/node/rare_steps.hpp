@@ -1,5 +1,5 @@
-// Chooses the steps that costly probes follow. Each kind of trigger gets about as many probes,
-// however often it comes.
+// Selects the steps after which expensive probes run. The n-th occurrence of a trigger (a kind of
+// node activity) is probed with probability 2/n, so frequent triggers do not crowd out rare ones.
 #pragma once
 
 #include <algorithm>
@@ -14,7 +14,7 @@ namespace snowflk::sim {
 
 class RareSteps {
  public:
-  /// To be called after each step. Probes may do `work_ppm` of the work of the run.
+  /// Call after every step. Limits probing to `work_ppm` millionths of the run's own work.
   bool is_due(const StepView& view, const node::Effects& effects, u32 work_ppm) {
     allowed_ += work_of(effects) * work_ppm;
     u32 rarest = UINT32_MAX;
@@ -27,8 +27,8 @@ class RareSteps {
   }
 
  private:
-  std::vector<u32> seen_;  // how often each trigger has come
-  u64 allowed_ = 0;        // in millionths
+  std::vector<u32> seen_;  // occurrence count per trigger
+  u64 allowed_ = 0;        // probe budget, in millionths of a work unit
 };
 
 }  // namespace snowflk::sim

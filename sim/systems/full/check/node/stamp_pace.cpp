@@ -33,7 +33,7 @@ Finding StampPace::observe(const StepView& view) {
   if (view.role != raft::Role::leader || view.log == nullptr) return std::nullopt;
   const auto lead_of = [&](NodeId voter) { return nodes_[voter].lead; };
   agreed_lead_ = std::max(agreed_lead_, view.state->members().majority_reached(lead_of));
-  // The step may have begun with the members of the leader's last entry before it.
+  // If the configuration changed during this step, a majority of the previous one also counts.
   if (seen.term == view.term && view.raft->configuration_index() > seen.index) {
     const raft::Configured* before = view.log->configured_at(seen.index);
     const auto members =
@@ -54,8 +54,8 @@ Finding StampPace::observe(const StepView& view) {
   if (std::max(behind, ahead) <= kRoundingMs) return std::nullopt;
   return violation_of(
       "stamp_pace",
-      fmt::format("node {} has stamped {} {} ms {}", view.node.value, entry_text(last, view.term),
-                  std::max(behind, ahead),
+      fmt::format("node {} has timestamped {} {} ms {}", view.node.value,
+                  entry_text(last, view.term), std::max(behind, ahead),
                   ahead > behind ? "ahead of the clocks of a majority" : "behind the clocks"));
 }
 

@@ -1,5 +1,6 @@
-// Timestamps keep pace with the leader's monotonic clock, and outrun the clocks only as far as the
-// wall clocks of a majority have ever been. It holds where all nodes have `agrees_on_time`.
+// Property "stamp_pace": entry timestamps advance at least as fast as the leader's monotonic clock,
+// and run no further ahead than a majority of the wall clocks ever have. Not checked unless all
+// nodes have `agrees_on_time` enabled.
 #pragma once
 
 #include <array>
@@ -18,10 +19,10 @@ class StampPace {
 
  private:
   struct Seen {
-    i64 lead = 0;  // the most that its wall clock was ahead of the fastest clock, in ms
-    Term term;     // These are of its last entry as a leader.
+    i64 lead = 0;  // max ms by which its wall clock led a clock with maximum drift
+    Term term;     // with `index`: its last entry as leader
     LogIndex index;
-    i64 base = 0;  // the largest timestamp of that term, less its monotonic clock
+    i64 base = 0;  // max of (timestamp - monotonic clock) in that term
   };
   struct Reading {
     Instant at;
@@ -30,8 +31,9 @@ class StampPace {
   void note_leap(const StepView& view);
 
   std::map<NodeId, Seen> nodes_;
-  std::array<std::optional<Reading>, kNodesMax> readings_;  // by id - 1, in its last step
-  Duration leaps_;  // A script has let so much time pass on single nodes.
+  // Each node's clock at its last step, indexed by id - 1.
+  std::array<std::optional<Reading>, kNodesMax> readings_;
+  Duration leaps_;  // total of the scripted monotonic clock jumps
   i64 agreed_lead_ = 0;
   i64 earliest_wall_ = INT64_MAX;
   bool applies_ = true;

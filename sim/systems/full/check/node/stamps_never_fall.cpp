@@ -13,7 +13,7 @@ Finding StampsNeverFall::observe(const StepView& view) {
     const WallTime stamp = view.state->store().time_at(applied.index);
     if (stamp < last_) {
       finding = violation_of("stamps_never_fall",
-                             entry_text(applied.index, applied.term) + " has the time stamp " +
+                             entry_text(applied.index, applied.term) + " has the timestamp " +
                                  std::to_string(stamp.value) + " ms, but the entry before it has " +
                                  std::to_string(last_.value) + " ms");
     }

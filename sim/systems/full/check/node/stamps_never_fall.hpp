@@ -1,5 +1,5 @@
-// The timestamps of the committed log never fall, whatever the leaders' clocks do. What expires by
-// these timestamps expires at the same entry on every node.
+// Property "stamps_never_fall": timestamps in the committed log never decrease, whatever the
+// leaders' clocks do. Key expiry relies on this. Does not verify their accuracy; see `StampPace`.
 #pragma once
 
 #include "sim/base/step_view.hpp"

@@ -10,7 +10,7 @@
 namespace snowflk::sim {
 namespace {
 
-/// Empty: the step has done nothing.
+/// Describes the step's effects. Empty if it had none.
 std::string work_in(const node::Effects& effects) {
   if (!effects.sends.empty()) return fmt::format("sends {}", frame_name(effects.sends[0].frame));
   if (!effects.replies.empty()) return "answers a client";
@@ -22,7 +22,8 @@ std::string work_in(const node::Effects& effects) {
 
 Finding true_deadline(const StepView& view) {
   if (view.state == nullptr || !view.halt.empty() || view.deadline <= view.clock) return {};
-  if (!is_drawn_for_copy(view, 128)) return std::nullopt;
+  constexpr u64 kStepsPerWakeProbe = 128;
+  if (!is_drawn_for_copy(view, kStepsPerWakeProbe)) return std::nullopt;
   view.note_checked("true_deadline");
   // A merge takes several steps before its first effect.
   constexpr int kStepsMax = 100;

@@ -1,12 +1,13 @@
-// Finds a node that has work ready, but does not ask to be woken for it. Heartbeats hide that: the
-// next input of any kind makes it continue.
+// Property "true_deadline": detects a missed wake-up, where a node has work ready but sets no timer
+// for it. Heartbeats normally mask this bug, because any input resumes the work. Unnecessary
+// wake-ups are left to SpinningNode.
 #pragma once
 
 #include "sim/base/step_view.hpp"
 
 namespace snowflk::sim {
 
-/// After some steps of a full node, it wakes a copy at once. The copy must do nothing.
+/// On sampled steps, gives a copy of the node a spurious wake-up, which must have no effect.
 Finding true_deadline(const StepView& view);
 
 }  // namespace snowflk::sim

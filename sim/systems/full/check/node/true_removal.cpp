@@ -9,7 +9,7 @@
 namespace snowflk::sim {
 
 Finding TrueRemoval::observe(const World& world, NodeId stepped, CheckedProperties& checked) {
-  // A number is never used twice. So a member that is still listed later was not removed.
+  // Node ids are never reused, so a node listed in a later configuration was not removed.
   const node::MemberDirectories& directories = full_node(world, stepped).directories();
   if (directories.is_removed()) checked.note("true_removal");
   if (directories.is_removed() && directories.as_of() <= index_ &&
@@ -17,7 +17,7 @@ Finding TrueRemoval::observe(const World& world, NodeId stepped, CheckedProperti
     return violation_of(
         "true_removal",
         fmt::format(
-            "node {} takes itself for removed, but the configuration of entry {} lists it (at {})",
+            "node {} believes it was removed, but the configuration of entry {} lists it (at {})",
             stepped.value, index_.value, text_of(Instant{world.now().value})));
   }
   if (members_ == 0 || index_ != world.membership().index()) {

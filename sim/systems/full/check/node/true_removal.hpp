@@ -1,4 +1,5 @@
-// A member never takes itself for removed.
+// Property "true_removal": a current member never concludes that it was removed from the cluster.
+// Does not verify that a removed node finds out.
 #pragma once
 
 #include "sim/base/step_view.hpp"
@@ -9,11 +10,11 @@ class World;
 
 class TrueRemoval {
  public:
-  /// After each step of a full node.
+  /// Call after every step of a full node.
   Finding observe(const World& world, NodeId stepped, CheckedProperties& checked);
 
  private:
-  // The members before the step, as bits, and the entry that names them.
+  // Bitmask of the members before the step, and the index of their configuration entry.
   u32 members_ = 0;
   LogIndex index_;
 };

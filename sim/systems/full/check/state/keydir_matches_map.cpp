@@ -61,7 +61,7 @@ class Comparison {
     bytes_.resize(host_.disk.peek(read.file, read.offset, bytes_));
     const auto record = store.check_record(location, bytes_);
     const bool good = record && as_text(record->key) == key;
-    // Corruption explains wrong bytes, but no key that a merge has left behind.
+    // Injected corruption explains a bad record, but not a pointer into a file that was merged.
     const DiskCounters& counters = host_.disk.counters();
     if (!good && counters.rotted + counters.damaged_ranges > 0 && !store.was_merged(location)) {
       return;
@@ -106,7 +106,7 @@ Finding deadlines_match_model(const Host& host, const Model& model) {
     const i64 deadline = deadlines.of(as_bytes(key)).value;
     if (deadline == model.deadline(key)) continue;
     return violation_of("keydir_matches_map", "node " + text_of(host.id) + ": key " +
-                                                  quoted(key, 40) + " has the deadline " +
+                                                  quoted(key, 40) + " has the expiry time " +
                                                   std::to_string(deadline) +
                                                   ", but according to the log it has " +
                                                   std::to_string(model.deadline(key)));

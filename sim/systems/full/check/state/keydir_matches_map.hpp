@@ -1,10 +1,9 @@
 // Checks that a node's keys and values equal those of a plain map, which the reference model fills
 // from the committed log up to the node's applied index.
 //
-// Values in files are read from the simulated disk at the place that the keydir names, and
-// validated as the node would do it. If the world damaged bytes there, a value may be unreadable,
-// but a value that passes validation must be the right one. Only then may a key be
-// marked as damaged.
+// On-disk values are read from the location in the keydir and validated as the node would. If the
+// simulator has corrupted the disk, values may be unreadable or marked as damaged, and those are
+// not compared. A value that passes validation must always be correct.
 #pragma once
 
 #include "sim/base/step_view.hpp"
@@ -13,19 +12,19 @@
 
 namespace snowflk::sim {
 
-/// `map`: the state at the node's applied index. `at`: the time for the message.
-/// `spared`: a key that is not compared; empty: all are.
-/// `inherits_marks`: a snapshot may have brought marks of damage from another disk.
+/// `map` is the expected state at the node's applied index, and `at` is used in the message. The
+/// key `spared`, if not empty, is skipped. Set `inherits_marks` if the node may have received
+/// damage markers in another node's snapshot.
 Finding keydir_matches_map(const Host& host, const Model::Map& map, Instant at,
                            std::string_view spared = {}, bool inherits_marks = false);
 
-/// Whether bytes of its disk were ever changed, or read wrong.
+/// Returns true if the host's disk was ever corrupted or a read hit a sector fault.
 bool was_corrupted(const Host& host);
 
 /// Whether the node has the key, but neither its memory nor its disk has the value.
 bool has_lost_value(const Host& host, std::string_view key);
 
-/// The same for the deadlines of the keys.
+/// Checks that each key's expiry time matches the model.
 Finding deadlines_match_model(const Host& host, const Model& model);
 
 }  // namespace snowflk::sim

@@ -17,7 +17,7 @@ using Sample = ModelAgrees::Sample;
 u64 sum_of_key(Bytes key, i64 deadline) { return hash64(key, static_cast<u64>(deadline)); }
 u64 sum_of_value(Bytes key, Bytes value) { return hash64(value, hash64(key, 0)); }
 
-/// Nothing if a value is marked as damaged.
+/// Returns a checksum of all values, or nullopt if one is marked as damaged.
 std::optional<u64> sum_of_values(const node::Node& node, const Disk& disk) {
   u64 sum = 0;
   bool is_whole = true;
@@ -52,7 +52,7 @@ Sample sample_of(const node::Node& node, const Disk& disk, Instant at, bool is_d
   return sample;
 }
 
-/// The same sums for the model, which only looks at the keys that an entry has changed.
+/// The model's checksums, updated incrementally from the keys that each entry changes.
 class ModelSums {
  public:
   void update(const Model& model) {
@@ -74,7 +74,8 @@ class ModelSums {
   u64 values_ = 0;
 };
 
-/// Asks for some keys whether they have changed in the last 1, 2, 4 ... entries.
+/// For a sample of keys, checks that the node's watch table and the model agree on whether the key
+/// changed in the last 1, 2, 4, ... entries.
 bool watches_agree(const Sample& sample, const Model& model) {
   constexpr u64 kKeysAsked = 16;
   if (sample.watches.empty()) return true;
@@ -92,7 +93,7 @@ bool watches_agree(const Sample& sample, const Model& model) {
   return true;
 }
 
-/// Null: the model agrees.
+/// Names the part of the state that differs from the model, or returns null.
 const char* differing_part(const Sample& sample, const ModelSums& sums, const Model& model,
                            const PlainRun& run) {
   if (sample.keys != sums.keys()) return "keys or deadlines";
@@ -146,9 +147,9 @@ Finding ModelAgrees::check(const PlainRun& run, u64 starting_entries, CheckedPro
     if (part == nullptr) continue;
     return violation_of(
         "model_agrees",
-        fmt::format("after entry {}, node {} has other {} than the log gives ({} {})", sample.index,
-                    sample.node.value, part, sample.of_probe ? "if its power fails at" : "seen at",
-                    text_of(sample.at)),
+        fmt::format("after entry {}, node {} has {} that differ from a replay of the log ({} {})",
+                    sample.index, sample.node.value, part,
+                    sample.of_probe ? "if its power fails at" : "seen at", text_of(sample.at)),
         part);
   }
   return std::nullopt;

@@ -1,7 +1,10 @@
-// The plain model agrees with the nodes along the whole log: on keys, values, deadlines, sessions
-// and watches. So a wrong state shows even if it is overwritten before a client reads it.
+// Compares the nodes' keys, values, expiry times, sessions and watches with the reference model
+// throughout the log. This catches a wrong state even if it is overwritten before a client reads
+// it.
 //
-// States are summed up during the run. The model needs the clients' history, so it checks later.
+// Checksums of the state are sampled during the run and compared later, because the model needs the
+// client history. Does not verify unsampled indexes, values on a faulted disk, or user-defined
+// state machines.
 #pragma once
 
 #include <vector>
@@ -14,11 +17,11 @@ class Disk;
 
 class ModelAgrees {
  public:
-  /// Notes the state after each start, and after entries: the fewer keys, the more often.
+  /// Samples the state after each snapshot restore and after some applies (fewer as it grows).
   void observe(const StepView& view, const Disk& disk);
-  /// Notes the state, with its values, in which `node` has come back from a probe's power cut.
+  /// Samples the state, including values, that `node` recovered in a power-loss probe.
   void observe_probe(const node::Node& node, const Disk& disk, Instant at);
-  /// Checks what was noted, and forgets it.
+  /// Checks and discards the collected samples.
   Finding check(const PlainRun& run, u64 starting_entries, CheckedProperties& checked);
 
   struct Sample {
@@ -26,10 +29,10 @@ class ModelAgrees {
     Instant at;
     u64 index = 0;
     bool of_probe = false;
-    u64 keys = 0;  // a sum over the keys with their deadlines
+    u64 keys = 0;  // checksum of the keys and their expiry times
     std::optional<u64> values{};
     PlainRun::SessionCount sessions{};
-    std::vector<std::byte> watches{};  // as a snapshot would have them; empty: not noted
+    std::vector<std::byte> watches{};  // in snapshot encoding; empty if not sampled
   };
 
  private:

@@ -15,15 +15,15 @@ namespace {
 
 i64 whole_ms(Duration span) { return span.value / milliseconds(1).value; }
 i64 drift_over(Duration span) { return whole_ms(span) * kDriftPpmMax / 1'000'000; }
-/// What the fastest clock shows at the true time `at`.
+/// The reading of a clock with maximum drift at simulator time `at`.
 i64 fastest_ms(Instant at) { return whole_ms(at - Instant{}) + drift_over(at - Instant{}); }
 
 struct AskedSpan {
-  Instant at;  // of the first request with this payload
+  Instant at;  // invocation time of the first request with this payload
   i64 ms = INT64_MAX;
 };
 
-/// By the hash of the payload.
+/// The shortest relative TTL in each write request, keyed by payload hash.
 std::map<u64, AskedSpan> asked_spans(const History& history) {
   std::map<u64, AskedSpan> spans;
   std::vector<std::string_view> words;
@@ -60,20 +60,20 @@ void NoEarlyExpiry::observe(const StepView& view) {
 Finding NoEarlyExpiry::check(const PlainRun& run, const NodeTimes& options, Duration leaps,
                              CheckedProperties& checked) const {
   if (!has_deadlines_ || !options.agrees_on_time) return std::nullopt;
-  constexpr i64 kSpareMs = 10 + 5;  // the stated ones, and those of rounding
+  constexpr i64 kSpareMs = 10 + 5;  // documented tolerance plus rounding
   const i64 allowed = kSpareMs + 2 * majority_error_ + drift_over(options.heartbeat_interval * 80) +
                       whole_ms(leaps);
   const std::map<u64, AskedSpan> spans = asked_spans(run.history());
-  i64 lead_max = INT64_MAX;  // of a timestamp over the fastest clock
+  i64 lead_max = INT64_MAX;  // how far a timestamp may lead the fastest clock
   u64 given_in = 0;
   u64 index = 0;
   for (const CommittedEntry& entry : run.log().entries()) {
     index += 1;
     if (const i64 lead = entry.time.value - fastest_ms(entry.applied_at); lead > lead_max) {
-      return violation_of("no_early_expiry",
-                          fmt::format("entry {} has begun a span, and by entry {} the "
-                                      "time of the log has run {} ms too far",
-                                      given_in, index, lead - lead_max));
+      return violation_of(
+          "no_early_expiry",
+          fmt::format("entry {} set a TTL, and by entry {} the log's clock has run {} ms too far",
+                      given_in, index, lead - lead_max));
     }
     const auto span = spans.find(entry.payload_hash);
     if (span == spans.end()) continue;
@@ -82,6 +82,7 @@ Finding NoEarlyExpiry::check(const PlainRun& run, const NodeTimes& options, Dura
       continue;
     }
     checked.note("no_early_expiry");
+    // The tolerance also includes 1% of the TTL.
     const i64 lead =
         entry.time.value - fastest_ms(span->second.at) + span->second.ms / 100 + allowed;
     if (lead < lead_max) given_in = index;

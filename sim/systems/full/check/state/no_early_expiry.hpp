@@ -1,8 +1,9 @@
-// Once a key has got a span, the time of the log runs no faster than docs/run/KEYS.md allows. It is
-// measured by the true time, from the client's request on.
+// Checks that keys do not expire early. From the moment a client requests a TTL, log time must not
+// outrun simulator time by more than docs/run/KEYS.md allows.
 //
-// The allowance includes how wrong the best majority of the wall clocks has been. So the check
-// holds in every world, and is sharp where a majority is right.
+// The tolerance includes the clock error of the most accurate majority, so the check applies in
+// every world and is tight when a majority of clocks is correct. Does not verify absolute expiry
+// times or late expiry.
 #pragma once
 
 #include <array>
@@ -14,12 +15,12 @@ namespace snowflk::sim {
 class NoEarlyExpiry {
  public:
   void observe(const StepView& view);
-  /// `leaps`: the time that a script has let pass on single nodes.
+  /// `leaps` is the total of the scripted monotonic clock jumps.
   [[nodiscard]] Finding check(const PlainRun& run, const NodeTimes& options, Duration leaps,
                               CheckedProperties& checked) const;
 
  private:
-  std::array<i64, kNodesMax> errors_{};  // the largest of each wall clock, in ms, by id - 1
+  std::array<i64, kNodesMax> errors_{};  // max wall clock error in ms, indexed by id - 1
   i64 majority_error_ = 0;
   bool has_deadlines_ = false;
 };

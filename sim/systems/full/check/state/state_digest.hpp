@@ -1,5 +1,5 @@
-// All replicas agree on the state at every index: equal indexes have equal digests, whichever node
-// applied the entries and however often it was restarted.
+// Checks that all replicas report the same state digest at each index, across restarts too. Does
+// not detect a bug that affects all replicas alike; ModelAgrees does.
 #pragma once
 
 #include <vector>
@@ -17,11 +17,11 @@ class StateDigest {
 
   struct State {
     u64 digest = 0;
-    NodeId node;  // the first node that had it; nobody: unknown
+    NodeId node;  // first node to report it; NodeId{} if none has
   };
   std::vector<State> states_;  // by index
-  /// The only node of a cluster has applied an entry although the value that it needed was damaged.
-  /// The reply is part of the digest, so digests may differ from then on.
+  /// Set once a sole voter has applied an entry that needed a corrupt value. Replies are part of
+  /// the digest, so digests may legitimately differ from then on.
   bool lacked_value_ = false;
 };
 

@@ -14,15 +14,16 @@ bool votes_alone_with_learners(const StepView& view) {
   return members.is_only_voter(view.node) && members.ids().size() > 1;
 }
 
-/// A leader may not know yet that a directory is lost, so an operator can still admit that one. The
-/// node is then told that its present directory has been replaced.
+/// An operator can admit a node's old data directory before the leader learns that it was lost. The
+/// node is then correctly told that its current directory is not the admitted one.
 bool may_be_replaced(const StepView& view) {
   const auto kind = peek_kind(view.heard);
   return view.lost_directory &&
          (kind == wire::kKindOf<wire::Directories> || kind == wire::kKindOf<wire::Introduction>);
 }
 
-/// A node that runs checks the copies of its hints, also in the step in which it leaves Raft.
+/// Reading a hint file's backup copy indicates corruption only during recovery. A running node
+/// scrubs the copies routinely, even in the step in which it shuts Raft down.
 bool has_not_run(const StepView& view) {
   return view.log == nullptr && view.halt.empty() &&
          (view.state == nullptr || !view.state->is_installing());
@@ -32,7 +33,7 @@ bool has_not_run(const StepView& view) {
 
 Finding TrueAlarms::observe(const StepView& view) {
   std::string claim;
-  // A repair would hide that the node has damaged its own files.
+  // Without this check, automatic repair would mask a node that corrupts its own files.
   const bool may_find_damage = view.disk_harmed || view.any_diverged;
   if (!may_find_damage) view.note_checked("true_alarms");
   for_each_event(
@@ -55,7 +56,7 @@ Finding TrueAlarms::observe(const StepView& view) {
       });
   for (const bitcask::DiskRead& read : view.reads) {
     const bool falls_back = read.file.kind == bitcask::FileKind::hint_copy && has_not_run(view);
-    if (falls_back && !may_find_damage) claim = "that it needs the copy of a hint";
+    if (falls_back && !may_find_damage) claim = "that it needs the backup copy of a hint file";
   }
   if (claim.empty()) return std::nullopt;
   return violation_of("true_alarms", "node " + text_of(view.node) + " reported at " +
@@ -68,7 +69,7 @@ Finding true_halt(const Host& host, const StepRecord& record) {
   if (halt.empty() || halt.front().kind != node::HaltKind::disk_failed) return std::nullopt;
   const Disk& disk = host.disk;
   if (!disk.damages().empty() || disk.counters().blemished_reads != 0) return std::nullopt;
-  // A start first tries all copies of the metadata.
+  // Recovery tries every copy of the metadata first, so the failure may be from an earlier step.
   if (full_node(host).store().disk_failed() && disk.was_harmed()) return std::nullopt;
   const auto* done = std::get_if<DiskOpFinished>(&record.what);
   const auto* read = std::get_if<ReadFinished>(&record.what);

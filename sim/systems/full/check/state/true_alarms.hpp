@@ -1,5 +1,6 @@
-// A node reports that states differ, or gives up its directory as an older copy, only if the world
-// has done that to it. Late, doubled and reordered messages are no reason.
+// Property "true_alarms": a node reports divergence, corruption or a rolled-back data directory
+// only if the simulator injected such a fault. Delayed, duplicated or reordered messages must not
+// cause a false alarm. Does not verify that injected faults are detected.
 #pragma once
 
 #include "sim/base/step_view.hpp"
@@ -12,13 +13,13 @@ class TrueAlarms {
   [[nodiscard]] bool learner_has_more() const { return learner_has_more_; }
 
  private:
-  bool learner_has_more_ = false;  // The only voter has lost a value that a learner may have.
+  bool learner_has_more_ = false;  // The sole voter lost a value that a learner may still have.
 };
 
 struct Host;
 struct StepRecord;
 
-/// A node halts for its disk only in a step in which the disk has failed it.
+/// Checks that a node halts with a disk error only if its disk actually failed.
 Finding true_halt(const Host& host, const StepRecord& record);
 
 }  // namespace snowflk::sim

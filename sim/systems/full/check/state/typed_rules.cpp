@@ -9,7 +9,7 @@
 namespace snowflk::sim {
 namespace {
 
-/// "after entry 17 (add 5)"
+/// Describes a log position for messages, e.g. "after entry 17 (add 5)".
 std::string after_entries(const TypedReplay& replay, const kv::Service& service, u64 entries) {
   if (entries == 0) return "before the first entry";
   const u32 kind = replay.class_of(entries - 1);

@@ -1,4 +1,5 @@
-// The rules of a user's type hold: its check() accepts the state after each committed entry.
+// Checks a user-defined state machine's invariant: its check() must pass after every committed
+// entry.
 #pragma once
 
 #include "core/kv/service.hpp"
@@ -6,8 +7,8 @@
 
 namespace snowflk::sim {
 
-/// Replays the log, because a replica applies several entries in one step. REQUIRES: the service is
-/// that of a user's type.
+/// Runs on a replay of the log rather than on the replicas, which apply several entries per step.
+/// REQUIRES: the service runs a user-defined state machine.
 Finding typed_rules(const PlainRun& plain, const kv::Service& service);
 
 }  // namespace snowflk::sim

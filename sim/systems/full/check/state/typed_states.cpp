@@ -13,8 +13,8 @@
 namespace snowflk::sim {
 namespace {
 
-/// ": field total is 5 on node 1, and 6 on node 2", of the first field that differs. `at_there` and
-/// `at_here` say where the two states are.
+/// Describes the first differing field, e.g. ": field total is 5 on node 1, and 6 on node 2".
+/// `at_there` and `at_here` label the two states.
 std::string difference(const AnyMachine& there, const std::string& at_there, const AnyMachine& here,
                        const std::string& at_here) {
   constexpr std::size_t kShown = 60;
@@ -30,7 +30,7 @@ std::string difference(const AnyMachine& there, const std::string& at_there, con
   return ": the fields look equal, but their elements are stored in another order";
 }
 
-/// "entry 17, add 5"
+/// Describes an entry for messages, e.g. "entry 17, add 5".
 std::string entry_text(const node::Node& node, LogIndex index) {
   std::string text = "entry " + std::to_string(index.value);
   const AnyType& type = *kv::service_of(node.options().type).type();
@@ -43,7 +43,7 @@ std::string entry_text(const node::Node& node, LogIndex index) {
 }  // namespace
 
 Finding TypedStates::observe(const StepView& view) {
-  // A starting node goes through the indexes of earlier snapshots, but loads only the last state.
+  // During recovery the applied index passes through older snapshots whose state is never loaded.
   if (view.state == nullptr || view.state->phase() != node::Phase::running) return std::nullopt;
   const AnyMachine* const machine = view.state->replica().machine().typed();
   const u64 index = view.applied.value;

@@ -1,4 +1,5 @@
-// Replicas of a user's type have equal states at equal indexes, field by field.
+// Checks that replicas of a user-defined state machine have identical serialized states at the same
+// index. Does not see data that is not serialized, or indexes in the middle of a step.
 #pragma once
 
 #include <string>
@@ -12,18 +13,18 @@ namespace snowflk::sim {
 
 class World;
 
-/// Compares each node with those that had the same index before.
+/// Compares each node's state with the first one seen at the same applied index.
 class TypedStates {
  public:
   Finding observe(const StepView& view);
 
  private:
   struct Seen {
-    u64 index = 0;  // 0: none
-    NodeId node;    // the first node that stopped there
+    u64 index = 0;  // 0 if the slot is unused
+    NodeId node;    // first node to end a step at this index
     std::string saved;
   };
-  static constexpr std::size_t kSeenMax = 256;  // of the newest indexes
+  static constexpr std::size_t kSeenMax = 256;  // number of recent indexes remembered
   std::vector<Seen> seen_;
 };
 

@@ -28,7 +28,8 @@ std::optional<SkipReason> reason_to_skip_host(const World& world, const Host& ho
   return std::nullopt;
 }
 
-/// Returns how many starts were cut short.
+/// Crashes and restarts the node, interrupting recovery up to twice. Returns the number of
+/// interrupted recoveries.
 u64 crash_and_start(Prng prng, LoneNode& start) {
   constexpr Unsynced kFates[] = {Unsynced::drawn, Unsynced::drawn, Unsynced::lost, Unsynced::kept};
   constexpr u64 kOperationsOfStart = 24;
@@ -44,8 +45,8 @@ u64 crash_and_start(Prng prng, LoneNode& start) {
   return further;
 }
 
-/// Empty if the node runs, or has dropped its data to free space. `was_damaged`: the start may
-/// already have removed the damaged file.
+/// Describes why recovery failed. Empty if the node is running or had dropped its data to free
+/// space. `was_damaged` is needed because recovery may already have deleted the corrupt file.
 std::string flaw_of_start(const LoneNode& start, bool was_damaged = false) {
   const node::Node& node = start.node();
   const bitcask::Rot* rot = node.store().rot();
@@ -55,7 +56,7 @@ std::string flaw_of_start(const LoneNode& start, bool was_damaged = false) {
   if (node.raft() == nullptr) return "it does not start";
   if (has_event<node::SnapshotDamaged>(start.events()) && !was_damaged &&
       start.disk().damages().empty()) {
-    return "it needs the copy of a hint";
+    return "it needs the backup copy of a hint file";
   }
   return node.applied_index() < node.raft()->commit_index() ? "it does not apply its log" : "";
 }
@@ -79,7 +80,7 @@ std::string broken_promise(const World& world, const Host& host, const LoneNode&
   if (view.log->last_index() < host.node->applied_index()) {
     return "it lacks an entry that it has applied";
   }
-  // After the loss of both files with ids it is a stranger, whose vote no member counts.
+  // A node that lost both id files has a new identity, so no member counts its vote.
   const bool is_stranger = !start.disk().damages().empty() &&
                            node.directories().own() != full_node(host).directories().own();
   if (!is_stranger && breaks_a_lease(world, host, *node.raft())) {
@@ -92,7 +93,8 @@ std::string broken_promise(const World& world, const Host& host, const LoneNode&
   return "";
 }
 
-/// A node whose disk has done all that it asked for loses nothing.
+/// If the node had no pending disk operations, its recovered state must equal its state before the
+/// crash. Describes the first difference, if any.
 std::string lost_knowledge(const node::Node& before, const node::Node& after) {
   if (before.raft() == nullptr || after.raft() == nullptr || !before.disk_is_settled() ||
       before.store().durable_ticket() < before.store().ticket() ||
@@ -116,8 +118,9 @@ Finding unnoticed_damage(const World& world, const Host& host, const std::string
                   text_of(Instant{world.now().value}), flaw, damage));
 }
 
-// A file with a twin costs nothing, and the start repairs it, so that the twin may be hit next.
-// After any other damage the node may refuse, but must not continue with less than it has promised.
+// Corrupts one file. If it has a redundant copy, the node must start and repair it, so that it also
+// survives losing the copy next. Otherwise the node may refuse to run, but must not run with
+// acknowledged state missing.
 Finding try_damage(const World& world, const Host& host, u64 draw, const NodePromises& promises) {
   promises.checked.note("damage_is_noticed");
   LoneNode start{host, world.options(), world.now(), draw};
@@ -145,7 +148,8 @@ Finding try_damage(const World& world, const Host& host, u64 draw, const NodePro
   return unnoticed_damage(world, host, flaw, damage);
 }
 
-// The same for a range. Damage to LOG_END or the reserve must not affect the start at all.
+// Like `try_damage`, but corrupts a byte range. Corruption of LOG_END or the space reserve file
+// must not prevent the node from starting.
 Finding try_damaged_range(const World& world, const Host& host, u64 draw,
                           const NodePromises& promises) {
   LoneNode start{host, world.options(), world.now(), draw};
@@ -177,14 +181,14 @@ Finding comes_back(const World& world, NodeId id, u64 draw, const NodePromises& 
   }
   promises.checked.note("comes_back");
   LoneNode start{host, world.options(), world.now(), draw};
-  // Work in the background writes down what is wrong in memory.
+  // Sometimes finish a snapshot or merge first, which persists any incorrect in-memory state.
   const bool works = draw % 3 == 0 && full_node(host).can_compact() && !host.paused &&
                      !full_node(host).is_installing() && !world.lives().has_sprung();
   if (works && !start.finish_work(world.schedule(), draw % 2 == 0)) {
     return violation_of(
         {"comes_back", ViolationKind::liveness},
         fmt::format(
-            "node {} would never finish a snapshot or a merge, with a sound disk from {} on",
+            "node {} would never finish a snapshot or a merge, with a healthy disk from {} on",
             id.value, text_of(Instant{world.now().value})));
   }
   const u64 further = crash_and_start(Prng{draw, 1, 0}, start);

@@ -1,5 +1,9 @@
-// A node would come back from a power cut now, and from further crashes during that start, with all
-// that it has promised. It would also notice a damaged file. The probes run on copies of its disk.
+// Crash-recovery probes, run on copies of a node's disk.
+//
+// Property "comes_back": after a power loss now, and further crashes during recovery, the node
+// restarts with every vote and entry it has acknowledged. Property "damage_is_noticed": if a file
+// is also corrupted, the node either recovers all of that or refuses to run. Nodes whose disks are
+// already corrupt or ignore syncs are not probed.
 #pragma once
 
 #include "sim/check/raft/promises_kept.hpp"
@@ -10,7 +14,7 @@ namespace snowflk::sim {
 
 class World;
 
-/// The checks that know what a node has promised.
+/// The checkers that know which state a recovered node must still have.
 struct NodePromises {
   const VoteOnce& votes;
   const AcknowledgedEntries& entries;

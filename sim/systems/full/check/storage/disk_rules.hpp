@@ -6,7 +6,7 @@
 
 namespace snowflk::sim {
 
-/// REQUIRES: `effects` are those of the world's last event.
+/// REQUIRES: `effects` come from the most recent event.
 Finding disk_rules(const Host& host, const node::Effects& effects, CheckedProperties& checked);
 
 }  // namespace snowflk::sim

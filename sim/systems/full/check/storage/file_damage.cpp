@@ -25,7 +25,7 @@ std::vector<std::byte> whole_file(const Disk& disk, FileId file) {
   return {};
 }
 
-/// Most of a file is padding, so the place is near a byte that differs from the one before it.
+/// Picks an offset near a change in byte value, to avoid the padding that fills most of a file.
 u64 draw_used_place(Bytes bytes, Prng& prng) {
   const Bytes rest = bytes.subspan(prng.below(bytes.size()) >> prng.below(4));
   const auto found = std::ranges::adjacent_find(rest, std::ranges::not_equal_to{});
@@ -66,14 +66,15 @@ std::string damage_file(FileId file, Prng& prng, Disk& disk) {
   std::string how;
   if (die == 1) {
     bytes.resize(prng.chance({1, 2}) ? place : place / kPageBytes * kPageBytes);
-    how = fmt::format("is cut to {} bytes", bytes.size());
+    how = fmt::format("is truncated to {} bytes", bytes.size());
   } else if (die == 2 && other != file) {
     bytes = whole_file(disk, other);
     how = "gets the bytes of " + bitcask::file_name(other);
   } else if (die == 3 && file.kind != FileKind::segment) {
-    // A blank end of a log looks as if it had never been written (docs/build-on/FORMAT.md).
+    // Excludes segments: a zeroed log tail looks as if it was never written
+    // (docs/build-on/FORMAT.md).
     std::ranges::fill(MutableBytes{bytes}.subspan(place), std::byte{0});
-    how = fmt::format("is blank from byte {} on", place);
+    how = fmt::format("is zeroed from byte {} on", place);
   } else {
     bytes[place] ^= std::byte{1} << prng.below(8);
     how = fmt::format("has a wrong bit in byte {}", place);

@@ -8,13 +8,14 @@
 
 namespace snowflk::sim {
 
-/// Each kind of file has the same chance. REQUIRES: the disk has a file.
+/// Picks a random file, giving each file kind equal weight. REQUIRES: the disk has a file.
 bitcask::FileId draw_file(const Disk& disk, Prng& prng);
 
-/// The file that a node keeps as a copy of `file`, if it has the same bytes.
+/// Returns the node's redundant copy of `file`, if it exists and is identical.
 std::optional<bitcask::FileId> twin_of(const Disk& disk, bitcask::FileId file);
 
-/// Says what it has done, such as "meta.0 is lost". REQUIRES: the power has just failed.
+/// Corrupts `file` in a random way and returns a description, such as "meta.0 is lost".
+/// REQUIRES: the disk has just lost power.
 std::string damage_file(bitcask::FileId file, Prng& prng, Disk& disk);
 
 }  // namespace snowflk::sim

@@ -11,9 +11,9 @@
 namespace snowflk::sim {
 namespace {
 
-/// As docs/run/STORAGE.md promises.
+/// Sealed segments that a node may retain for its followers (docs/run/STORAGE.md).
 constexpr std::size_t kSealedForOthers = 8;
-/// One segment alone causes no snapshot, and the step itself may have sealed another.
+/// Slack: one sealed segment does not trigger a snapshot, and this step may have sealed another.
 constexpr std::size_t kSealedBeforeSnapshot = 2;
 
 Violation keeps_too_much(const StepView& view, std::string_view what) {
@@ -75,10 +75,10 @@ Finding KeptForOthers::observe(const StepView& view) {
                    .bytes = std::max(member.sent.bytes, older + log)};
   }
   member.sends = sends;
-  // While a snapshot or a merge is in progress, the node is about to give back what it can.
+  // Skip while a snapshot or merge is in progress, since it is about to free space.
   if (!node.can_compact() || node.is_compacting() || !store.can_edit()) return std::nullopt;
-  // A batch is written at the end of a step, and may begin a segment at which the log can be cut.
-  // The node sees that in its next step, at the latest when the batch is durable.
+  // A batch written at the end of a step may start a new segment and so allow compaction. The node
+  // notices that in a later step, at the latest when the batch is durable.
   if (Finding finding = writes ? std::nullopt : check_log(view, member)) return finding;
   return check_files(view, member);
 }
@@ -86,14 +86,13 @@ Finding KeptForOthers::observe(const StepView& view) {
 Finding KeptForOthers::check_log(const StepView& view, const Member& member) {
   const node::Node& node = *view.state;
   if (node.options().compacts_on_request) return std::nullopt;
-  // Until the node knows a leader, log_kept_for_repairs forbids some cuts, and there may be no
-  // other.
+  // Until the node knows a leader, the log_kept_for_repairs rule may prevent any compaction.
   if (node.options().repairs && node.raft()->leader().nobody()) return std::nullopt;
   view.note_checked("kept_for_others");
   const std::size_t applied = node.store().leaving_segments(view.applied, 0);
   const u64 for_install = node.is_short_of_room() ? 0 : member.sent.segments;
   const u64 bound = kSealedForOthers + for_install + kSealedBeforeSnapshot;
-  // Each start seals a segment, and no snapshot is possible before the first entry.
+  // Each restart seals a segment, and no snapshot is possible before an entry is applied.
   if (applied <= bound || view.applied == LogIndex{}) return std::nullopt;
   return keeps_too_much(
       view,
@@ -110,7 +109,7 @@ Finding KeptForOthers::check_files(const StepView& view, Member& member) {
   member.files = node.files().size();
   u64 useless = 0;
   for (const auto& [file, size] : node.files()) {
-    // A later merged file may wait for the next snapshot.
+    // A newer merged file is not obsolete: it may be waiting for the next snapshot to list it.
     const bool is_older = file.number < manifest.hints.back().number;
     const bool has_data =
         bitcask::is_numbered(file.kind) && file.kind != bitcask::FileKind::hint_copy;
@@ -121,7 +120,7 @@ Finding KeptForOthers::check_files(const StepView& view, Member& member) {
                                           member.sent.bytes));
 }
 
-/// With such a message a leader allows a follower to drop its data.
+/// A wire::Behind message with `held_index` set permits the follower to drop its data.
 Finding KeptForOthers::check_permissions(const StepView& view) const {
   if (view.role != raft::Role::leader) return std::nullopt;
   for (const node::Send& send : view.sends) {
@@ -151,7 +150,7 @@ Finding KeptForOthers::check_drop(const StepView& view) const {
     return !other.has_dropped && other.durable >= committed;
   };
   const auto holders = std::ranges::count_if(members_, holds);
-  // The node is behind, so the leader has counted by a configuration that it may not know.
+  // Use the leader's configuration, which the lagging node may not have received yet.
   if (newest_.configuration.ids().empty() ||
       newest_.configuration.holds_for_majority([&](NodeId id) {
         return id.value <= members_.size() && holds(members_[id.value - 1]);

@@ -1,5 +1,6 @@
-// The bound on what a leader keeps for its followers, and when a follower may drop its data
-// (docs/run/STORAGE.md).
+// Property "kept_for_others": the log and obsolete files that a node retains for lagging followers
+// are bounded. Property "drop_leaves_majority": a follower drops its data to free space only if a
+// majority still has it (docs/run/STORAGE.md). Minimum retention is checked by SnapshotRules.
 #pragma once
 
 #include <vector>
@@ -11,28 +12,28 @@ namespace snowflk::sim {
 class KeptForOthers {
  public:
   Finding observe(const StepView& view);
-  /// To be called after observe(). REQUIRES: a full node.
+  /// Checks the leader's side of a data drop. Call after observe(). REQUIRES: a full node.
   [[nodiscard]] Finding check_permissions(const StepView& view) const;
 
  private:
-  /// The size of a node's files when it began to send a snapshot: the maximum since its start.
+  /// The node's disk usage when it began sending a snapshot (the maximum since its last restart).
   struct Sent {
-    u64 segments = 0;  // how many segments the files outside the log would fill
-    u64 bytes = 0;     // of all listed files
+    u64 segments = 0;  // size of the files outside the log, in segments
+    u64 bytes = 0;     // size of all files in the manifest
   };
   struct Member {
     Sent sent;
-    LogIndex sends;            // the index of the snapshot that it sends; 0: none
-    std::size_t files = 0;     // when they were last checked
-    LogIndex committed;        // the highest commit index that it has had
-    LogIndex durable;          // the highest durable index that it has had
-    bool has_dropped = false;  // it has dropped its data, and not started since
+    LogIndex sends;            // index of the snapshot being sent, or 0
+    std::size_t files = 0;     // file count at the last check
+    LogIndex committed;        // highest commit index so far
+    LogIndex durable;          // highest durable index so far
+    bool has_dropped = false;  // has dropped its data and not yet restarted
   };
   static Finding check_log(const StepView& view, const Member& member);
   static Finding check_files(const StepView& view, Member& member);
   [[nodiscard]] Finding check_drop(const StepView& view) const;
 
-  raft::Configured newest_;  // that of the node that has led last
+  raft::Configured newest_;  // configuration of the most recent leader
   std::vector<Member> members_;
 };
 

@@ -1,9 +1,9 @@
 // Checks that LOG_END keeps up with the log: within a second under load, and completely when the
 // node is idle or has shut down.
 //
-// It looks only while no disk operation is in flight, so a slow disk raises no alarm. It does not
-// verify that a record is true: a false one makes a later start report corruption that nobody
-// injected.
+// Checks only while no disk operation is in flight, so a slow disk causes no false alarm. Does not
+// verify that the recorded position is correct: a wrong one surfaces as a false corruption report
+// at a later restart.
 #pragma once
 
 #include <map>
@@ -16,15 +16,15 @@ namespace snowflk::sim {
 
 class LogEndRecorded {
  public:
-  /// REQUIRES: the node records the end of its log.
+  /// REQUIRES: the node maintains a LOG_END file.
   Finding observe(const Host& host, const StepView& view);
 
  private:
-  /// The sequence numbers are those of batches with entries, in the present incarnation.
+  /// Sequence numbers of non-empty batches since the node's last restart.
   struct Progress {
     u64 written = 0;
     u64 durable = 0;
-    u64 awaited = 0;  // durable, but not yet seen in the file; 0: none
+    u64 awaited = 0;  // durable but not yet seen in LOG_END, or 0
     Instant awaited_since;
     Instant stop_deadline = kNever;
 

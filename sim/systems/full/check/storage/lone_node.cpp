@@ -8,7 +8,7 @@
 namespace snowflk::sim {
 namespace {
 
-constexpr u64 kLoneStepsMax = 1'000'000;  // A node that needs more spins.
+constexpr u64 kLoneStepsMax = 1'000'000;  // guards against livelock
 
 }  // namespace
 
@@ -76,7 +76,7 @@ bool LoneNode::work_on() {
   constexpr Duration kIdleMax = seconds(2);
   Instant worked_at = now_.monotonic;
   for (u64 steps = 0; steps < kLoneStepsMax; ++steps) {
-    // It may have been told to stop, or its disk may have failed before.
+    // A halt is acceptable: a shutdown request or disk error may predate the copy.
     if (!std::exchange(halt_, {}).empty() || node_.raft() == nullptr) return true;
     if (!schedule_.empty()) {
       if (step_disk()) worked_at = now_.monotonic;

@@ -1,4 +1,4 @@
-// Runs a copy of a node on a copy of its disk, without peers and without faults of the disk.
+// Runs a copy of a node on a copy of its disk, with no peers and no new disk faults.
 #pragma once
 
 #include <string>
@@ -8,35 +8,36 @@
 
 namespace snowflk::sim {
 
-/// Borrows the host and the options.
+/// The host and the options must outlive this object.
 class LoneNode {
  public:
-  /// `draw` decides what crashes leave of unsynced data.
+  /// `draw` seeds the choice of which unsynced data survives a crash.
   LoneNode(const Host& host, const WorldOptions& world, VirtualTime now, u64 draw);
 
-  /// Continues from the present state until no snapshot or merge is in progress. With `compacts`,
-  /// it is first told to begin both. False: that work is stuck. `schedule`: that of the world.
-  /// REQUIRES: the node runs, and this is the first call.
+  /// Runs from the node's current state until no snapshot or merge is in progress, first requesting
+  /// both if `compacts` is set. Pending disk events are copied from the world's `schedule`. Returns
+  /// false if the work is stuck.
+  /// REQUIRES: the node is running, and no other method has been called.
   bool finish_work(const Schedule& schedule, bool compacts);
-  /// Starts, and runs until the node has applied what it knows to be committed, or until its disk
-  /// has done `operations_max` operations. REQUIRES: the disk has just crashed.
+  /// Boots the node and runs it until it has applied all entries known to be committed, or until
+  /// `operations_max` disk operations have completed. REQUIRES: the disk has just crashed.
   void start(u64 operations_max = UINT64_MAX);
-  /// As finish_work(), after a start.
+  /// Like finish_work(), but for use after start().
   bool work_on();
 
   [[nodiscard]] const node::Node& node() const { return node_; }
   [[nodiscard]] const Disk& disk() const { return disk_; }
   Disk& disk() { return disk_; }
-  /// Those of the last start.
+  /// The events emitted since the last start().
   [[nodiscard]] const std::vector<node::Event>& events() const { return events_; }
-  /// Why the node has halted; empty: it has not.
+  /// The reason the node halted, or an empty string.
   [[nodiscard]] const std::string& halt() const { return halt_; }
   [[nodiscard]] u64 work() const { return work_; }
 
  private:
   void step(const node::Input& input);
   void release_disk();
-  /// Ends the next read or operation of the disk. Returns whether it was an operation.
+  /// Processes the next disk event. Returns true if it completed an operation other than a read.
   bool step_disk();
   [[nodiscard]] bool is_over() const;
 

@@ -73,12 +73,13 @@ Finding id_stored_twice(const Host& host, const bitcask::DiskOp& op, CheckedProp
   const auto ids = bitcask::decode_ids(
       disk.bytes_at(disk.has(first) ? first : second, 0, bitcask::kIdsFileBytes));
   if (!ids || !ids->early) return std::nullopt;
-  // The world keeps the ids with which it began, without a file (read_ids()).
+  // The simulator supplies the nodes' initial ids without storing them (see `read_ids()`).
   if (full_node(host).directories().own() == bitcask::directory_id(host.id.value)) {
     return std::nullopt;
   }
-  return violation_of("id_stored_twice",
-                      "node " + text_of(host.id) + " takes part with its id in one file only");
+  return violation_of(
+      "id_stored_twice",
+      "node " + text_of(host.id) + " participates with its directory id stored in only one file");
 }
 
 bool is_too_new_for(const Host& host, u16 version) {

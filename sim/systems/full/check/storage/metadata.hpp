@@ -1,5 +1,5 @@
-// What the two files of a node's metadata must hold (docs/build-on/FORMAT.md). These checks read
-// the disk.
+// Checks a node's two metadata files (docs/build-on/FORMAT.md) by reading the simulated disk
+// directly. Skipped if the disk is corrupt or has ignored a sync.
 #pragma once
 
 #include "sim/base/step_view.hpp"
@@ -7,17 +7,17 @@
 
 namespace snowflk::sim {
 
-/// A node writes a generation only when the one before it is durable. Otherwise a power cut could
-/// leave no proof of which is the newest. `op`: what the node asks of its disk next.
+/// Checks that a metadata generation is written only after the previous one is durable. Otherwise
+/// recovery might be unable to tell which is newest. `op` is the operation being issued.
 Finding metadata_in_turn(const Host& host, const bitcask::DiskOp& op, CheckedProperties& checked);
 
-/// A vote leaves a node only when a power cut could not take it back.
+/// Checks that a vote is durable before it is sent.
 Finding vote_is_durable(const Host& host, const StepView& view);
 
-/// An upgraded node that stores a term or a vote has both files with ids.
+/// Checks that an upgraded node has both directory id files before it persists a term or vote.
 Finding id_stored_twice(const Host& host, const bitcask::DiskOp& op, CheckedProperties& checked);
 
-/// Whether a program of `version` would refuse the node's directory as too new.
+/// Returns true if a binary with protocol `version` would reject the data directory as too new.
 bool is_too_new_for(const Host& host, u16 version);
 
 }  // namespace snowflk::sim

@@ -1,4 +1,5 @@
-// A repair writes into files that hold acknowledged data. It may change only what is damaged.
+// Property "patch_restores": an in-place repair changes only corrupt bytes, since the same files
+// hold acknowledged data. Does not verify that the new bytes are correct.
 #pragma once
 
 #include "sim/base/step_view.hpp"
@@ -6,7 +7,7 @@
 
 namespace snowflk::sim {
 
-/// `op`: what the node asks of its disk next.
+/// `op` is the disk operation being issued.
 Finding patch_restores(const Host& host, const bitcask::DiskOp& op, CheckedProperties& checked);
 
 }  // namespace snowflk::sim

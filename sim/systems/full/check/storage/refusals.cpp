@@ -16,8 +16,8 @@ namespace {
 
 using bitcask::FileKind;
 
-/// Whether the rule reports that something is missing. It may have been in any segment before the
-/// named one.
+/// Returns true if the recovery rule reports missing data, which may have been in any segment
+/// before the reported one.
 bool misses_something(std::string_view rule) {
   namespace rules = bitcask::rules;
   constexpr std::array kRules{rules::kSequence, rules::kChain, rules::kKeptMissing, rules::kGap,
@@ -25,7 +25,8 @@ bool misses_something(std::string_view rule) {
   return std::ranges::find(kRules, rule) != kRules.end();
 }
 
-/// Hints and merged files take numbers between those of segments.
+/// Returns true if `file` is the segment after `of`. Segment numbers have gaps, because hint files
+/// and merged files share the sequence.
 bool is_next_segment(bitcask::FileId file, bitcask::FileId of, const Disk& disk) {
   if (file.kind != FileKind::segment || of.kind != FileKind::segment || file <= of) return false;
   std::vector<bitcask::FoundFile> files;
@@ -47,7 +48,7 @@ bool makes_meta_look_old(bitcask::FileId lost, const Disk& disk) {
          std::ranges::any_of(slots.slots, [](const auto& file) { return !file[0] && !file[1]; });
 }
 
-/// Whether two faults have made the bytes of one read stale, so that two of its tries may be wrong.
+/// Returns true if two one-time stale faults overlap the reported range, so a retry may fail too.
 bool was_stale_twice(const bitcask::Rot& rot, const Disk& disk) {
   const auto is_there = [&](const DiskDamage& damage) {
     return damage.kind == DamageKind::stale_once && damage.file == rot.file &&
@@ -57,9 +58,9 @@ bool was_stale_twice(const bitcask::Rot& rot, const Disk& disk) {
   return std::ranges::count_if(disk.damages(), is_there) >= 2;
 }
 
-/// Whether the harm can explain why a node refuses: because of what it found at `rot` or, if that
-/// is null, because of its metadata. Compares files, not bytes: if a header is lost, or lies where
-/// another batch was, the rest of its segment is read differently.
+/// Returns true if `damage` can explain the reported corruption, or a metadata failure if that
+/// report is null. Compares files rather than offsets, because a lost or misplaced batch header
+/// changes how the rest of its segment is parsed.
 bool explains(const DiskDamage& damage, const bitcask::Rot* rot, const Disk& disk) {
   if (damage.kind == DamageKind::wiped) return true;
   if (damage.kind == DamageKind::rolled_back) return rot == nullptr;
@@ -67,7 +68,7 @@ bool explains(const DiskDamage& damage, const bitcask::Rot* rot, const Disk& dis
     return damage.file.kind == FileKind::meta ||
            (damage.kind == DamageKind::lost_file && makes_meta_look_old(damage.file, disk));
   }
-  // A page that is stale only once does not exempt a running node, which reads it again.
+  // A single stale read is no justification for a running node, which must retry the read.
   const bool served = rot->rule == bitcask::rules::kReadBack;
   if (served && damage.kind == DamageKind::stale_once && !was_stale_twice(*rot, disk)) return false;
   if (damage.file == rot->file) return true;
@@ -76,13 +77,14 @@ bool explains(const DiskDamage& damage, const bitcask::Rot* rot, const Disk& dis
   }
   if (rot->rule == bitcask::rules::kWitnessedLost &&
       is_next_segment(damage.file, rot->file, disk)) {
-    return true;  // The loss shows at the end of the segment before it.
+    return true;  // The loss is reported at the end of the preceding segment.
   }
   return misses_something(rot->rule) && damage.file.kind == FileKind::segment &&
          damage.file.number < rot->file.number;
 }
 
-/// From minor 5 on, a single node serves all other keys if a value outside its log is damaged.
+/// Since protocol version 5, a sole voter must keep serving its other keys when a value outside the
+/// log is corrupt. Returns true if it refuses instead.
 bool stops_for_a_value(const node::Node& node) {
   if (!node.members().is_only_voter(node.options().self) || node.options().version < 5) {
     return false;
@@ -92,8 +94,8 @@ bool stops_for_a_value(const node::Node& node) {
          node.store().rot()->bytes != 0;
 }
 
-/// A survey removes a merged file that no snapshot lists yet, and with it the damage that the node
-/// has named. Returns that survey, or null.
+/// The pre-repair scan deletes merged files that no snapshot lists yet, which can erase the
+/// corruption that the node reported. Returns that scan's result if so, otherwise null.
 const bitcask::Survey* survey_after_removal(const Host& host) {
   const bitcask::Store& store = full_node(host).store();
   const bitcask::Rot* rot = store.rot();
@@ -106,7 +108,7 @@ const bitcask::Survey* survey_after_removal(const Host& host) {
 
 bool refuses(const World& world, NodeId node) {
   const Host& host = world.host(node);
-  // The cluster knows another directory of this node.
+  // The cluster has a different data directory on record for this node.
   const bool stranger = host.may_be_stranger() && host.node->phase() == node::Phase::waiting;
   const bool is_over =
       host.mended || full_node(host).store().installed();  // The damaged files may be gone.
@@ -148,13 +150,13 @@ Finding unexplained_refusal(const World& world, bool states_may_differ) {
   for (u32 id = 1; id <= world.size(); ++id) {
     if (!refuses(world, NodeId{id}) || !explaining_damage(world, NodeId{id}).empty()) continue;
     const bitcask::Rot* rot = full_node(world, NodeId{id}).store().rot();
-    // With an intact log it starts again soon, or the check of convergence fails.
+    // With an intact log the node restarts soon; if not, the convergence check fails.
     const bitcask::Survey* survey = survey_after_removal(world.host(NodeId{id}));
     if (survey != nullptr && survey->log_is_intact) continue;
     if (is_outvoted(world, NodeId{id}) && states_may_differ) continue;
     return violation_of(
         "refusal_without_rot",
-        fmt::format("node {} refuses to take part, though nothing on its disk was damaged there: "
+        fmt::format("node {} reported corruption at a place where the simulator injected none: "
                     "{} (seen at {})",
                     id, refusal_reason(world, NodeId{id}), text_of(Instant{world.now().value})),
         std::string{rot == nullptr ? "metadata" : rot->rule});

@@ -1,5 +1,6 @@
-// A node may refuse to take part only if the world has damaged its disk, at the place that the node
-// names.
+// A node that detects corruption refuses to participate in the cluster. This checker verifies that
+// the simulator really injected corruption where the node reports it. It matches files, not exact
+// offsets.
 #pragma once
 
 #include <span>
@@ -11,19 +12,19 @@
 
 namespace snowflk::sim {
 
-/// Whether the node found its directory unusable, and said so.
+/// Returns true if the node has reported its data directory as unusable.
 bool refuses(const World& world, NodeId node);
 
-/// The reason in the node's own words. REQUIRES: it refuses.
+/// The reason that the node reported. REQUIRES: refuses(world, node).
 std::string refusal_reason(const World& world, NodeId node);
-/// Whether it refuses because a majority has another state.
+/// Returns true if the node refuses because its state differs from the majority's.
 bool is_outvoted(const World& world, NodeId node);
 
-/// The damage that can have led to this refusal: that at the place of its disk which the node
-/// names. Empty: the refusal has no explanation. REQUIRES: the node refuses.
+/// The injected damage that could have caused the node's refusal. Empty if the refusal is
+/// unjustified. REQUIRES: refuses(world, node).
 std::vector<DiskDamage> explaining_damage(const World& world, NodeId node);
 
-/// A node that refuses although the place that it names was not damaged.
+/// Reports a node whose refusal no injected damage explains.
 Finding unexplained_refusal(const World& world, bool states_may_differ);
 
 }  // namespace snowflk::sim

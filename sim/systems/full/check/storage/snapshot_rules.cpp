@@ -12,7 +12,8 @@
 namespace snowflk::sim {
 namespace {
 
-/// As docs/run/STORAGE.md promises.
+/// Sealed segments that must be retained for repairs and for lagging followers
+/// (docs/run/STORAGE.md).
 constexpr std::size_t kSealedForRepairs = 3;
 constexpr std::size_t kSealedForFollower = 8;
 
@@ -69,9 +70,10 @@ Finding hint_copy_is_used(const StepView& view, const Disk& disk) {
            has_file(view.state->files(), copy, damage.offset);
   };
   if (std::ranges::any_of(disk.damages(), truncates_copy)) {
-    return std::nullopt;  // Its size shows that.
+    return std::nullopt;  // The node can tell from the file size, without a read.
   }
-  return broken_rule(view, "hint_copy_is_used", "refuses for a hint whose copy it has not tried");
+  return broken_rule(view, "hint_copy_is_used",
+                     "reports a corrupt hint file without trying its backup copy");
 }
 
 Finding SnapshotRules::observe(const StepView& view) {

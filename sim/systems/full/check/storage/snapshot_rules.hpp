@@ -1,5 +1,6 @@
-// What a snapshot may drop, and what it may replace. A node that breaks these rules loses data only
-// after further faults, so they are checked by themselves.
+// Checks which log entries a snapshot may discard and which state it may replace. Breaking these
+// rules loses data only after further faults, so they are checked directly. Does not verify the
+// snapshot's contents.
 #pragma once
 
 #include <map>
@@ -17,10 +18,11 @@ class SnapshotRules {
  private:
   struct SinceStart {
     LogIndex floor;
-    bool may_drop = false;  // it has known a leader, was told to merge, or its disk was full
-    LogIndex next_floor{};  // of the manifest that is being written
-    std::size_t sealed_for_install = 0;  // the shortest log since it last sent a part of a snapshot
-    std::map<NodeId, Instant> no_room_at{};  // when each follower last sent NoRoom
+    bool may_drop = false;  // has seen a leader, a merge request or a full disk
+    LogIndex next_floor{};  // log floor in the manifest being written
+    // fewest sealed segments since the last snapshot chunk was sent
+    std::size_t sealed_for_install = 0;
+    std::map<NodeId, Instant> no_room_at{};  // when each follower last reported a full disk
   };
   static Finding after_events(const StepView& view, SinceStart& since);
   static Finding keeps_log_for_followers(const StepView& view, SinceStart& since);
@@ -28,7 +30,7 @@ class SnapshotRules {
   std::vector<SinceStart> nodes_;
 };
 
-/// A node reports a damaged hint as corruption only if its copy is of no use either.
+/// Checks that a node reports a corrupt hint file only if the backup copy is unusable too.
 Finding hint_copy_is_used(const StepView& view, const Disk& disk);
 
 }  // namespace snowflk::sim

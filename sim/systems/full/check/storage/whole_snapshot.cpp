@@ -20,13 +20,14 @@ bool lists_data(const bitcask::Manifest& manifest, bitcask::FileId file) {
   });
 }
 
-/// The row of a small record comes again when the node has learned its size.
+/// Only large records are checked for duplicate hint rows. A small record's row is legitimately
+/// written again once the node has learned its size.
 bool is_large(u64 slot) {
   const auto place = bitcask::RecordLocation::unpack(slot);
   return place != bitcask::kDamageMark && place.length > bitcask::RecordLocation::kUnsizedLength;
 }
 
-/// What is wrong with the snapshot, as a clause; empty: nothing.
+/// Describes what is wrong with the snapshot, or returns an empty string.
 std::string flaw_of(const bitcask::Manifest& manifest, const Disk& disk) {
   bitcask::Keydir keys;
   std::optional<bitcask::FileId> repeated_in;
@@ -37,12 +38,12 @@ std::string flaw_of(const bitcask::Manifest& manifest, const Disk& disk) {
     const auto take = [&](Bytes key, u64 place) {
       const auto before =
           place == bitcask::HintEncoder::kErased ? keys.erase(key) : keys.put(key, place);
-      // A row may come twice in the first hint, if its table was split meanwhile.
+      // The first hint file may repeat a row if a keydir table was split while it was written.
       if (before == place && is_large(place) && hint != manifest.hints.front()) repeated_in = file;
     };
     const bool is_whole = decoder.feed(bytes, take, [](Bytes) {}) && decoder.at_end();
     if (!is_whole || disk.is_unsynced(file, 0)) {
-      return file_name(file) + " is not whole and durable";
+      return file_name(file) + " is incomplete or not durable";
     }
   }
   if (manifest.key_count.keys != 0 && keys.size() != manifest.key_count.keys) {

@@ -1,5 +1,6 @@
-// A snapshot that counts must be enough for a start after a power cut. A crash would show that it
-// is not, but only if it came before the next snapshot, so each one is read from the disk at once.
+// Property "whole_snapshot": a committed snapshot is complete and durable. A crash would expose a
+// bad snapshot only until the next one replaces it, so each is read back from disk immediately.
+// Does not verify the values themselves, and skips corrupted disks.
 #pragma once
 
 #include "sim/base/step_view.hpp"
