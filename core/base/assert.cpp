@@ -1,4 +1,3 @@
-// Ends the process after a failed assertion.
 #include "core/base/assert.hpp"
 
 #include <cstdlib>
@@ -6,8 +5,8 @@
 
 namespace snowflk {
 namespace {
-// One handler for the process, set before the first step. The core has two mutable globals; this is
-// one of them.
+// Process-wide, and set before the first step. This and the coverage handler (maybe.hpp) are the
+// core's only mutable globals.
 // NOLINTNEXTLINE(cppcoreguidelines-avoid-non-const-global-variables)
 AssertHandler assert_handler = nullptr;
 }  // namespace

@@ -1,8 +1,8 @@
 // Assertions: conditions that only a bug can make false. They are always on, in release builds too.
 //
-// A failed assertion ends the process. The core has no I/O, so a driver installs a handler that
-// reports the failure first. Input from outside is never asserted: it is validated once, by a
-// parser that returns std::expected.
+// A failed assertion aborts the process. The core does no I/O, so the driver (simulator or server)
+// installs a handler that reports the failure first. External input is never asserted: it is
+// validated once, by a parser that returns std::expected.
 #pragma once
 
 namespace snowflk {
@@ -15,11 +15,11 @@ struct AssertInfo {
 
 using AssertHandler = void (*)(const AssertInfo&);
 
-/// Installs a handler that is called once, before abort(), with the assertion that failed. It may
-/// end the process itself. Null removes it. Returns the previous handler.
+/// Installs a handler that receives the failed assertion before abort() is called. The handler may
+/// exit the process itself; null uninstalls it. Returns the previous handler. Not thread-safe.
 AssertHandler set_assert_handler(AssertHandler handler);
 
-/// It is cold, so that compilers keep the calls out of the code that runs.
+/// Calls the handler and aborts. Marked cold so that compilers move call sites off the hot path.
 [[noreturn, gnu::cold]] void assert_failed(const char* expression, const char* file, int line);
 
 }  // namespace snowflk

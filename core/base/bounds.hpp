@@ -1,11 +1,12 @@
-// The bounds of a node's queues, messages, tables, snapshots and merges, as one table.
+// Limits on a node's queues, messages, tables, snapshots and merges.
 //
-// A server always has the shipped values. The simulator draws small ones, so that short runs reach
-// the code behind each bound. A new bound needs a member and a row here; scenarios, the swarm and
-// the shrinker read the table. What a format fixes is no bound: it is a constant beside the format.
+// A server always uses the production values. The simulator picks small random ones, so that short
+// runs reach the code that handles each limit. A new limit needs a member and a row here;
+// scenarios, the swarm and the shrinker all read the table. Limits imposed by a file or wire format
+// do not belong here: they are constants next to that format.
 //
-// state_bytes_max and changed_keys_max decide what commands do, so all members of a cluster must
-// have the same values.
+// `state_bytes_max` and `changed_keys_max` affect the results of commands, so they must be equal on
+// all members of a cluster.
 #pragma once
 
 #include <array>
@@ -15,9 +16,9 @@
 
 namespace snowflk {
 
-/// kBoundRows says what each member means.
+/// See `kBoundRows` for the meaning of each member.
 struct NodeBounds {
-  /// The shipped values.
+  /// Initialises every limit to its production value.
   constexpr NodeBounds();
 
   u64 parked_requests_max = 0;
@@ -75,38 +76,38 @@ inline constexpr std::array kBoundRows = [] {
   return std::array{
       // Requests
       BoundRow{{"parked_requests_max", &B::parked_requests_max,
-                "How many requests may wait for a leader, or for room in the log"},
+                "Maximum number of requests waiting for a leader or for log capacity"},
                1,
                4096},
       BoundRow{{"pending_reads_max", &B::pending_reads_max,
-                "How many reads may wait for an index, for apply or for a value"},
+                "Maximum number of reads waiting for a read index, for apply or for the disk"},
                1,
                16384},
       BoundRow{{"peer_reads_max", &B::peer_reads_max,
-                "With so many reads pending, a leader drops those of other nodes"},
+                "Number of pending reads at which a leader drops read requests from peers"},
                1,
                4096},
       BoundRow{{"uncommitted_bytes_max", &B::uncommitted_bytes_max,
-                "With so many uncommitted bytes in its log, a leader refuses writes"},
+                "Uncommitted log bytes at which a leader rejects writes"},
                1,
                64 * kMiB},
       BoundRow{{"derived_bytes_max", &B::derived_bytes_max,
-                "With more bytes of computed values that are not durable, writes and committed "
-                "entries wait"},
+                "Bytes of unsynced computed values (such as INCR results) above which writes and "
+                "apply stall"},
                1,
                64 * kMiB},
       // Messages
       BoundRow{{"entries_per_message_max", &B::entries_per_message_max,
-                "How many entries one AppendEntries carries at most"},
+                "Maximum number of entries per AppendEntries"},
                1,
                1024,
                4096},
       BoundRow{{"inflight_messages_max", &B::inflight_messages_max,
-                "How many AppendEntries may be under way to one follower"},
+                "Maximum number of in-flight AppendEntries per follower"},
                1,
                4},
       BoundRow{{"inflight_bytes_max", &B::inflight_bytes_max,
-                "With so many bytes under way to a follower, a leader sends no more"},
+                "In-flight bytes per follower at which a leader stops sending"},
                1,
                4 * kMiB},
       BoundRow{{"pending_sends_max", &B::pending_sends_max,
@@ -114,12 +115,12 @@ inline constexpr std::array kBoundRows = [] {
                1,
                2},
       BoundRow{{"install_reads_max", &B::install_reads_max,
-                "How many values of a snapshot a leader reads at once"},
+                "Maximum number of concurrent value reads while a leader sends a snapshot"},
                1,
                64},
       // Applying
       BoundRow{{"applies_per_step_max", &B::applies_per_step_max,
-                "How many entries one step applies at most"},
+                "Maximum number of entries applied per step"},
                1,
                1024},
       BoundRow{{"reply_bytes_per_step_max", &B::reply_bytes_per_step_max,
@@ -127,16 +128,16 @@ inline constexpr std::array kBoundRows = [] {
                1,
                kMiB},
       BoundRow{{"read_ahead_max", &B::read_ahead_max,
-                "How many entries are read from the disk before they are applied"},
+                "Maximum number of entries read from disk ahead of apply"},
                1,
                64},
       BoundRow{{"many_entries", &B::many_entries,
-                "If so many entries wait to be applied, so many are read ahead, adjacent ones in "
-                "one read"},
+                "Apply backlog at which read-ahead grows to this many entries and coalesces "
+                "adjacent reads"},
                1,
                1024},
       BoundRow{{"joined_read_bytes_max", &B::joined_read_bytes_max,
-                "Such a read takes no more entries when it has this many bytes"},
+                "Size at which a coalesced read stops growing"},
                1,
                256 * kKiB},
       BoundRow{{"read_ahead_bytes_max", &B::read_ahead_bytes_max,
@@ -144,21 +145,21 @@ inline constexpr std::array kBoundRows = [] {
                1,
                8 * kMiB},
       BoundRow{{"state_bytes_max", &B::state_bytes_max,
-                "The bound of a type's state in memory; the state of a snapshot travels in pieces "
-                "of a 64th of it"},
+                "Maximum in-memory state of a user-defined type; snapshot state is sent in chunks "
+                "of 1/64 of this"},
                0,
                16 * kMiB},
       // Keys
       BoundRow{{"table_keys_max", &B::table_keys_max,
-                "A table of the keydir splits when it has this many keys"},
+                "A keydir hash table splits when it has this many keys"},
                4,
                3072},
       BoundRow{{"tables_per_step_max", &B::tables_per_step_max,
-                "How many tables of the keydir a snapshot or a merge visits in one step"},
+                "How many keydir hash tables a snapshot or a merge visits in one step"},
                1,
                4},
       BoundRow{{"slice_keys", &B::slice_keys,
-                "About how many keys one comparison of the nodes' states covers"},
+                "Approximate number of keys hashed per comparison of replica states"},
                1,
                256},
       // Snapshots and merges
@@ -170,12 +171,11 @@ inline constexpr std::array kBoundRows = [] {
                 "A snapshot is due when this many keys have changed"},
                8,
                1U << 20},
-      BoundRow{
-          {"hints_max", &B::hints_max, "With this many hints, the next snapshot writes all keys"},
-          2,
-          16},
+      BoundRow{{"hints_max", &B::hints_max, "Number of hint files that triggers a full snapshot"},
+               2,
+               16},
       BoundRow{{"spare_hint_rows_max", &B::spare_hint_rows_max,
-                "It also does if the hints have this many rows more than two for each key"},
+                "Number of hint rows, beyond two per key, that triggers a full snapshot"},
                0,
                1024},
       BoundRow{
@@ -183,60 +183,61 @@ inline constexpr std::array kBoundRows = [] {
           4,
           1U << 19},
       BoundRow{{"merge_bytes_max", &B::merge_bytes_max,
-                "A merge takes no further file if it would copy more bytes than this"},
+                "A merge adds no input file that would make it copy more bytes than this"},
                16384,
                64 * kMiB},
       BoundRow{{"moves_per_step_max", &B::moves_per_step_max,
-                "How many records a merge sorts, or points the keys to, in one step"},
+                "How many records a merge sorts, or relocates in the keydir, per step"},
                1,
                1024},
       BoundRow{{"small_files_max", &B::small_files_max,
-                "This many small files are joined, however much of them is live"},
+                "Number of small files that triggers a merge, even if they are fully live"},
                2,
                16},
-      // Sessions. A leader writes these into the entry that opens one, and only the log's count.
+      // Sessions. The leader logs these limits when it opens a session; replicas use the logged
+      // values.
       BoundRow{{"sessions_max", &B::sessions_max,
-                "With more sessions, those that were idle for longest expire"},
+                "Maximum number of client sessions; the least recently used expire first"},
                1,
                10'000},
       BoundRow{{"session_bytes_max", &B::session_bytes_max,
-                "They also do if the stored replies have more bytes"},
+                "Bytes of cached replies above which the least recently used sessions expire"},
                1,
                8 * kMiB},
       BoundRow{{"session_ms_max", &B::session_ms_max,
-                "A session expires when it was idle for so many milliseconds of the log's time"},
+                "Idle timeout of a session in milliseconds, measured by log timestamps"},
                1,
                3'600'000},
-      // Journals hold the bounds in this order, so later ones follow here.
+      // Journals store the limits in table order, so append new ones at the end.
       BoundRow{{"changed_keys_max", &B::changed_keys_max,
-                "How many of the keys that have changed last WATCH tells apart exactly"},
+                "Number of recently modified keys that WATCH tracks exactly"},
                1,
                16384},
       BoundRow{{"fetched_bytes_max", &B::fetched_bytes_max,
-                "While reads fetch so many bytes from the disk, later reads wait"},
+                "Bytes of in-flight disk reads at which further client reads wait"},
                1,
                32 * kMiB},
       BoundRow{{"held_answers_max", &B::held_answers_max,
-                "How many answers to peers may wait for the disk; more are dropped"},
+                "How many responses to peers may wait for the disk; more are dropped"},
                4,
                4096},
       BoundRow{{"work_per_wake_max", &B::work_per_wake_max,
-                "After so much work, about in bytes, entries or reads wait for the next wake-up"},
+                "Work budget per wake-up for applying entries and serving reads, roughly in bytes"},
                1,
                4 * kMiB},
       BoundRow{
-          {"bulk_keys", &B::bulk_keys, "A write of so many keys looks them up in groups"}, 1, 256},
+          {"bulk_keys", &B::bulk_keys, "Key count from which a write batches its lookups"}, 1, 256},
       BoundRow{{"inline_state_bytes_max", &B::inline_state_bytes_max,
-                "A larger state of a snapshot gets a hint of its own"},
+                "Snapshot state larger than this is written to a separate hint file"},
                1,
                8 * kKiB},
       BoundRow{{"reap_pause_ms", &B::reap_pause_ms,
-                "The pause after a node has erased the expired keys of one table"},
+                "Pause after removing the expired keys of one keydir hash table"},
                1,
                3,
                200},
       BoundRow{{"timeouts_per_comparison", &B::timeouts_per_comparison,
-                "The nodes' states are compared once in so many election timeouts"},
+                "Interval between comparisons of replica states, in election timeouts"},
                1,
                10},
   };

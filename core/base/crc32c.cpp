@@ -8,7 +8,7 @@
 namespace snowflk {
 namespace {
 
-constexpr unsigned kTableCount = 8;  // one for each byte of the word that a step reads
+constexpr unsigned kTableCount = 8;  // slicing-by-8: one table per byte of an input word
 
 using Tables = std::array<std::array<u32, 256>, kTableCount>;
 

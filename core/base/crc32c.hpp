@@ -12,25 +12,25 @@ namespace snowflk {
 /// The polynomial 0x1edc6f41, its bits reversed.
 inline constexpr u32 kCrc32cPolynomial = 0x82f63b78;
 
-/// The CRC of `bytes`. `seed` is the CRC of the bytes before them:
-/// crc32c(b, crc32c(a)) == crc32c(a followed by b). The CRC of nothing is `seed`.
+/// Returns the CRC of `bytes`. Pass the CRC of the preceding bytes as `seed` to extend it:
+/// crc32c(b, crc32c(a)) == crc32c(a followed by b). Returns `seed` for empty input.
 [[nodiscard]] u32 crc32c(Bytes bytes, u32 seed = 0);
 
-/// The same from lookup tables, on any machine.
+/// Portable implementation of crc32c() with lookup tables.
 [[nodiscard]] u32 crc32c_by_table(Bytes bytes, u32 seed = 0);
 
-/// Whether this machine has the CRC32 instruction (SSE4.2), and PCLMULQDQ to join its streams.
+/// Whether the CPU has the CRC32 instruction (SSE4.2), and PCLMULQDQ to combine partial CRCs.
 [[nodiscard]] bool has_crc32c_instruction();
 
-/// The same with the CRC32 instruction. REQUIRES: has_crc32c_instruction().
+/// Implements crc32c() with the CRC32 instruction. REQUIRES: has_crc32c_instruction().
 [[nodiscard]] u32 crc32c_by_instruction(Bytes bytes, u32 seed = 0);
 
 /// Whether this machine has carry-less multiplication of 64-byte vectors (AVX-512, VPCLMULQDQ), and
 /// its operating system saves their registers.
 [[nodiscard]] bool has_crc32c_vectors();
 
-/// The same with vectors; for short input, with the CRC32 instruction. REQUIRES:
-/// has_crc32c_vectors().
+/// Implements crc32c() with AVX-512, falling back to the CRC32 instruction for short input.
+/// REQUIRES: has_crc32c_vectors().
 [[nodiscard]] u32 crc32c_by_vectors(Bytes bytes, u32 seed = 0);
 
 }  // namespace snowflk

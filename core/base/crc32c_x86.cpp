@@ -35,7 +35,7 @@ static_assert(power_of_x(32) == kCrc32cPolynomial);
 
 constexpr std::size_t kWord = 8;
 constexpr std::size_t kStreamWordsMax = 256;
-constexpr std::size_t kStreamsFrom = 160;  // bytes; below, joining costs more than it saves
+constexpr std::size_t kStreamsFrom = 160;  // bytes; a single stream is faster below this
 
 /// kShift[n]: x^(64n - 33), the factor that moves a CRC forward by n words.
 constexpr auto kShift = [] {
@@ -86,7 +86,7 @@ __attribute__((target("sse4.2,pclmul"))) u64 shifted(u64 state, u32 power) {
   return static_cast<u64>(_mm_cvtsi128_si64(product));
 }
 
-/// The state after a short input, in one stream.
+/// Extends the CRC `state` over a short input, in a single stream.
 __attribute__((target("sse4.2"))) u32 one_stream(const std::byte* at, std::size_t size, u64 state) {
   for (; size >= kWord; size -= kWord, at += kWord) state = _mm_crc32_u64(state, load_le64(at));
   u32 tail = static_cast<u32>(state);
@@ -100,12 +100,12 @@ __attribute__((target("sse4.2"))) u32 one_stream(const std::byte* at, std::size_
   return tail;
 }
 
-/// The state after an input of any length.
+/// Extends the CRC over an input of any length, in three interleaved streams.
 __attribute__((target("sse4.2,pclmul"))) u32 three_streams(const std::byte* at, std::size_t size,
                                                            u32 seed_state) {
   u64 state = seed_state;
   while (size >= kStreamsFrom) {
-    // Three stretches of equal length, and the word that joins them.
+    // Process three equally long runs, then combine their CRCs in the following word.
     std::size_t words = (size - kWord) / (3 * kWord);
     if (words > kStreamWordsMax) words = kStreamWordsMax;
     const std::byte* const second = at + words * kWord;
@@ -166,7 +166,7 @@ SNOWFLK_VECTORS u64 reduced(__m512i lanes) {
   constexpr Fold kBy16 = fold_by(16);
   const __m512i fold = _mm512_set_epi64(0, 0, kBy16.second, kBy16.first, kBy32.second, kBy32.first,
                                         kBy48.second, kBy48.first);
-  const __m512i last = _mm512_maskz_mov_epi64(0xc0, lanes);  // stays where it is
+  const __m512i last = _mm512_maskz_mov_epi64(0xc0, lanes);  // the last lane needs no shift
   const __m512i moved = folded(lanes, fold, last);
   // (The unmasked forms read an undefined vector, and g++ 12 warns about that.)
   const __m256i half = _mm256_xor_si256(_mm512_maskz_extracti64x4_epi64(0xf, moved, 0),
@@ -177,10 +177,10 @@ SNOWFLK_VECTORS u64 reduced(__m512i lanes) {
   return _mm_crc32_u64(state, static_cast<u64>(_mm_extract_epi64(lane, 1)));
 }
 
-/// The state after a long input. REQUIRES: size >= kVectorsFrom.
+/// Extends the CRC `state` over a long input. REQUIRES: size >= kVectorsFrom.
 SNOWFLK_VECTORS u32 vectors(const std::byte* at, std::size_t size, u32 state) {
-  // `constexpr` makes them constants. Without it clang 19 computed them at each call, and that took
-  // three quarters of the simulator's time.
+  // Keep these `constexpr`. Otherwise clang 19 computes them on every call, which takes three
+  // quarters of the simulator's run time.
   constexpr Fold kBy256 = fold_by(256);
   constexpr Fold kBy64 = fold_by(64);
   const __m512i by256 = each_lane(kBy256);

@@ -1,4 +1,5 @@
-// Described structs: a struct lists its fields once; codec, printer, JSON and digest read the list.
+// Compile-time reflection. A "described" struct lists its fields once, and the binary codec, text
+// printer, JSON writer and digest (core/trace) are all driven by that list.
 //
 //   struct VoteGranted {
 //     static constexpr std::string_view kName = "vote_granted";
@@ -25,14 +26,14 @@ template <class Struct, class Member>
 struct Field {
   std::string_view name;
   Member Struct::* member;
-  std::string_view help = {};  // of an option: what it means, a sentence without its full stop
+  std::string_view help = {};  // help text for an option, without the final full stop
 };
 template <class Struct, class Member>
 Field(const char*, Member Struct::*) -> Field<Struct, Member>;
 template <class Struct, class Member>
 Field(const char*, Member Struct::*, const char*) -> Field<Struct, Member>;
 
-/// What fields() returns. It is no std::tuple, whose instantiation takes seconds in each source.
+/// The return value of fields(). A closure, because std::tuple adds seconds to each compilation.
 template <class... Fields>
 constexpr auto field_list(Fields... fields) {
   return [fields...](auto&& use) { return use(fields...); };
@@ -61,7 +62,7 @@ concept Scalar = requires(T t) {
   requires std::integral<decltype(t.value)>;
 };
 
-/// An enum whose values have names: `std::string_view name_of(Enum)` is found by its namespace.
+/// An enum for which argument-dependent lookup finds `std::string_view name_of(Enum)`.
 template <class T>
 concept NamedEnum = std::is_enum_v<T> && requires(T t) {
   { name_of(t) } -> std::convertible_to<std::string_view>;
@@ -82,7 +83,7 @@ inline constexpr auto kIsNamed = [] {
 
 }  // namespace detail
 
-/// Whether `value` is an enumerator of its enum. Asked of values that were decoded from bytes.
+/// Whether `value` is a declared enumerator. Used to validate decoded input.
 template <NamedEnum T>
 constexpr bool is_named(T value) {
   if constexpr (sizeof(T) == 1) {
@@ -100,7 +101,7 @@ constexpr void for_each_field(T& value, Visit&& visit) {
       [&](const auto&... field) { (visit(field.name, value.*field.member), ...); });
 }
 
-/// Lambdas joined to one visitor.
+/// Combines lambdas into one overload set, for std::visit.
 template <class... Fs>
 struct Overloaded : Fs... {
   using Fs::operator()...;
@@ -112,14 +113,14 @@ Overloaded(Fs...) -> Overloaded<Fs...>;
 
 // NOLINTBEGIN(bugprone-macro-parentheses): the arguments are names.
 
-/// Makes fields() of `Struct` from the names of its members.
+/// Defines `Struct::fields()` from a list of member names.
 #define SNOWFLK_FIELDS(Struct, ...)                                        \
   static constexpr auto fields() {                                         \
     return ::snowflk::field_list(SNOWFLK_FIELD_LIST(Struct, __VA_ARGS__)); \
   }                                                                        \
   static_assert(true)
 
-/// Makes name_of() of `Enum`. The compiler reports an enumerator that is left out.
+/// Defines name_of() for `Enum`. Omitting an enumerator is a compile error.
 #define SNOWFLK_NAMES(Enum, ...)                                     \
   constexpr std::string_view name_of(Enum named) {                   \
     switch (named) { SNOWFLK_EACH(SNOWFLK_CASE, Enum, __VA_ARGS__) } \
@@ -139,7 +140,8 @@ Overloaded(Fs...) -> Overloaded<Fs...>;
 #define SNOWFLK_CASE(Enum, name) \
   case Enum::name: return #name;
 
-// Expands make(Type, name) for each name. Each scan reaches one more, up to about twenty.
+// Expands to make(Type, name) for each name. Each preprocessor rescan handles one more name, up to
+// about twenty.
 #define SNOWFLK_EACH(make, Type, ...) \
   __VA_OPT__(SNOWFLK_SCAN_16(SNOWFLK_NEXT(make, Type, __VA_ARGS__)))
 #define SNOWFLK_NEXT(make, Type, name, ...) \

@@ -1,4 +1,4 @@
-// Hashes that are the same everywhere: a 64-bit mixer, a keyed hash of bytes, a 128-bit digest.
+// Platform-independent hashes: a 64-bit mixer, a keyed hash of bytes, and a 128-bit digest.
 //
 // Not cryptographic. The mixer is the finaliser of SplitMix64 (Steele, Lea, Flood 2014); bytes are
 // read as little-endian words, so the machine's byte order does not matter.
@@ -40,7 +40,7 @@ inline u64 load_tail(Bytes bytes) {
   return tail;
 }
 
-/// The steps of hash64().
+/// Incremental state of hash64().
 class Hasher {
  public:
   constexpr Hasher(u64 key, u64 size) : state_(mix64(key + 0x9e3779b97f4a7c15ULL) ^ size) {}
@@ -52,7 +52,7 @@ class Hasher {
   u64 state_;
 };
 
-/// A hash of `bytes` under `key`.
+/// Returns a 64-bit hash of `bytes`, seeded with `key`.
 inline u64 hash64(Bytes bytes, u64 key) {
   Hasher hasher{key, bytes.size()};
   for (std::size_t at = 0; at + 8 <= bytes.size(); at += 8) {
@@ -61,7 +61,7 @@ inline u64 hash64(Bytes bytes, u64 key) {
   return hasher.finish(load_tail(bytes));
 }
 
-/// hash64() under two keys. It takes no longer than under one.
+/// Computes hash64() with two keys in one pass, in about the time of a single hash.
 inline std::pair<u64, u64> hash64_twice(Bytes bytes, u64 first_key, u64 second_key) {
   Hasher first{first_key, bytes.size()};
   Hasher second{second_key, bytes.size()};
@@ -72,7 +72,7 @@ inline std::pair<u64, u64> hash64_twice(Bytes bytes, u64 first_key, u64 second_k
   return {first.finish(load_tail(bytes)), second.finish(load_tail(bytes))};
 }
 
-/// A 128-bit hash of a chain of words: the digest of a run. The order of the words matters.
+/// A running, order-sensitive 128-bit hash. Used to fingerprint simulation runs and states.
 struct Digest {
   u64 high = 0x6a09e667f3bcc908ULL;
   u64 low = 0xbb67ae8584caa73bULL;
@@ -86,7 +86,7 @@ struct Digest {
     for (std::size_t at = 0; at + 8 <= bytes.size(); at += 8) add(load_le64(bytes.data() + at));
     add(load_tail(bytes));
   }
-  /// The chain's value with all bits mixed, for printing and comparing.
+  /// Returns the finalised hash, for printing and comparing.
   [[nodiscard]] constexpr Digest finished() const {
     return Digest{mix64(high ^ std::rotl(low, 32)), mix64(low + 0x9e3779b97f4a7c15ULL * high)};
   }

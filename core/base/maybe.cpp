@@ -1,4 +1,4 @@
-// The handler of marks. A process has only one, and sets it before the first step.
+// The process-wide handler for coverage points. It is set before the first step.
 #include "core/base/maybe.hpp"
 
 #include <utility>

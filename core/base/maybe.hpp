@@ -1,15 +1,16 @@
-// Marks: conditions that may hold or not, in places where the code handles both cases.
+// Coverage points. SNOWFLK_MAYBE(condition) declares that the code handles both outcomes of the
+// condition, and that a thorough test run should see both.
 //
-// A mark decides nothing. A campaign that wants to know whether both cases occurred installs a
-// handler. Without a handler a mark costs one comparison, and its condition is not evaluated. All
-// marks of a program lie in one section, so a campaign can also name the marks that were never
-// reached (sim/scenario/coverage/marks.hpp).
+// Coverage points never affect behaviour. The simulator installs a handler to record the outcomes.
+// Without a handler, a coverage point costs one comparison and its condition is not evaluated. All
+// coverage points are placed in one linker section, so that those never reached can be listed too
+// (sim/scenario/coverage/marks.hpp).
 #pragma once
 
 namespace snowflk {
 
-/// Aligned to its size. Compilers may align objects of 16 bytes or more as they like, but the marks
-/// in the section must form an array.
+/// One coverage point. Aligned to its size so that the linker section forms an array; compilers may
+/// otherwise over-align objects of 16 bytes or more.
 struct alignas(32) Mark {
   const char* condition;
   const char* file;
@@ -20,17 +21,17 @@ static_assert(sizeof(Mark) == 32);
 using MarkHandler = void (*)(const Mark&, bool holds);
 
 namespace detail {
-// NOLINTNEXTLINE(cppcoreguidelines-avoid-non-const-global-variables): read by no decision.
+// NOLINTNEXTLINE(cppcoreguidelines-avoid-non-const-global-variables): never affects behaviour.
 extern MarkHandler mark_handler;
 }  // namespace detail
 
-/// Installs a handler that is called at every mark that is reached. Null removes it. Returns the
-/// previous handler.
+/// Installs a handler that is called whenever a coverage point is reached; null uninstalls it.
+/// Returns the previous handler. Not thread-safe.
 MarkHandler set_mark_handler(MarkHandler handler);
 
 }  // namespace snowflk
 
-/// For functions in .cpp files: an inline function would have a mark in each translation unit.
+/// Use only in .cpp files. In a header, each translation unit would get its own coverage point.
 #define SNOWFLK_MAYBE(condition)                                                            \
   do {                                                                                      \
     [[gnu::section("snowflk_marks"), gnu::used]] static const ::snowflk::Mark snowflk_mark{ \

@@ -1,4 +1,4 @@
-// The known word that is nearest to a mistyped one.
+// "Did you mean" suggestions for mistyped words.
 #pragma once
 
 #include <optional>
@@ -7,8 +7,8 @@
 
 namespace snowflk {
 
-/// The first of `known` with the fewest edits from `word`. Nothing if that takes more than two
-/// edits and more than a third of the known word's letters.
+/// Returns the first word of `known` with the smallest edit distance to `word`. Returns nullopt if
+/// that distance exceeds both 2 and a third of the suggested word's length.
 std::optional<std::string_view> nearest(std::string_view word,
                                         std::span<const std::string_view> known);
 

@@ -1,4 +1,4 @@
-// Random numbers as a function of (key, counter). Each purpose has a stream of its own.
+// A counter-based pseudo-random number generator, with an independent stream for each purpose.
 //
 // The n-th draw of a stream depends on the stream's key and on n alone, so one more draw in one
 // place leaves every other stream unchanged. No floating point, no std:: distribution: both differ
@@ -22,7 +22,7 @@ struct Ratio {
 class Prng {
  public:
   Prng() = default;
-  /// The stream with the number `stream` for `node` and `seed`. Equal arguments give equal draws.
+  /// Creates the stream identified by (seed, node, stream). Equal arguments give equal sequences.
   constexpr Prng(u64 seed, u64 node, u64 stream)
       : key_low_(mix64(seed ^ 0x243f6a8885a308d3ULL)),
         key_high_(mix64(mix64(node + 0x13198a2e03707344ULL) ^ (stream * 0x9e3779b97f4a7c15ULL))) {}
@@ -37,7 +37,7 @@ class Prng {
   constexpr u64 below(u64 bound) {
     SNOWFLK_ASSERT(bound > 0);
     u64 draw = next();
-    // Draws below 2^64 mod bound are rejected. The first test spares most of them the division.
+    // The first comparison avoids the division for most draws.
     while (draw < bound && draw < (0 - bound) % bound) draw = next();
     return draw % bound;
   }
@@ -54,7 +54,7 @@ class Prng {
     return below(ratio.denominator) < ratio.numerator;
   }
 
-  /// Continues as another stream, which depends on this one and on `number`.
+  /// Switches to a new stream derived from the current one and `number`.
   constexpr void fork(u64 number) {
     key_high_ = mix64(key_high_ ^ mix64(number + 0xa4093822299f31d0ULL));
   }

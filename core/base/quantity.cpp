@@ -1,4 +1,3 @@
-// Durations and decimals as people write them: digits, a point, a unit.
 #include "core/base/quantity.hpp"
 
 #include <algorithm>
@@ -14,7 +13,7 @@ struct Unit {
   std::string_view name;
   u64 nanoseconds;
 };
-// Longest first: a duration is printed in the longest unit that suits it.
+// Largest first, because print() picks the first unit that represents the value exactly.
 constexpr std::array<Unit, 6> kUnits{{{"h", 3'600'000'000'000},
                                       {"m", 60'000'000'000},
                                       {"s", 1'000'000'000},
@@ -26,8 +25,7 @@ constexpr std::size_t kDigitsMax = 18;  // 10^18 fits in 64 bits
 bool is_digit(char c) { return c >= '0' && c <= '9'; }
 bool is_letter(char c) { return c >= 'a' && c <= 'z'; }
 
-/// Converts `count` units of `unit` nanoseconds each to nanoseconds. Nothing if the result is not
-/// whole, or is above `most`.
+/// Returns count * unit, in nanoseconds. Returns nullopt if that is fractional or exceeds `most`.
 std::optional<u64> scaled(const Decimal& count, u64 unit, u64 most) {
   // The common factor of denominator and unit is cancelled first. Then the result is whole if the
   // rest of the denominator divides the numerator, and no product overflows 64 bits.

@@ -1,7 +1,6 @@
-// Durations and decimals as people write them, read exactly: no floating point anywhere.
+// Parses and prints human-readable durations and decimals exactly, without floating point.
 //
-// Scenarios of the simulator and the server's configuration write times as text, and both are read
-// here. Which values a key allows is checked by its own reader.
+// Shared by scenario files and the server configuration. Callers check the range of each setting.
 #pragma once
 
 #include <optional>
@@ -18,17 +17,16 @@ struct Decimal {
   u64 denominator = 1;  // a power of ten
 };
 
-/// Reads "7" or "0.25". A point needs digits on both sides. Nothing for any other text, or for more
-/// than 18 digits.
+/// Parses "7" or "0.25". A decimal point needs digits on both sides. Returns nullopt for malformed
+/// text or more than 18 digits.
 std::optional<Decimal> parse_decimal(std::string_view text);
 
-/// Reads "250us", "1.5s", "2m" or "1h"; the units are ns, us, ms, s, m, h. Nothing for any other
-/// text, for a fraction of a nanosecond, and for more than `longest`. REQUIRES: longest is not
-/// negative.
+/// Parses "250us", "1.5s", "2m" or "1h"; the units are ns, us, ms, s, m and h. Returns nullopt for
+/// malformed text, a fraction of a nanosecond, or a value above `longest`. REQUIRES: longest >= 0.
 std::optional<Duration> parse_duration(std::string_view text, Duration longest);
 
-/// A text that parse_duration reads as `duration`: "1.5s". A negative duration gets a minus sign,
-/// which parse_duration refuses.
+/// The inverse of parse_duration(), for example "1.5s". A negative duration gets a minus sign,
+/// which parse_duration() rejects.
 std::string print(Duration duration);
 
 }  // namespace snowflk

@@ -1,4 +1,4 @@
-// A first-in, first-out queue in one array. It allocates only while its largest size grows.
+// A FIFO queue in a ring buffer. It allocates only when it outgrows its capacity.
 #pragma once
 
 #include <utility>
@@ -9,13 +9,13 @@
 
 namespace snowflk {
 
-/// Frees a buffer that is too large to keep for reuse. Otherwise each slot of a queue would come to
-/// keep as much as the largest element that ever passed through it.
+/// Frees `buffer` if it is too large to keep for reuse. Otherwise every queue slot would retain the
+/// memory of the largest element it ever held.
 inline void release_if_large(std::vector<std::byte>& buffer, std::size_t kept_max = 16U << 10) {
   if (buffer.capacity() > kept_max) buffer = std::vector<std::byte>{};
 }
 
-/// If T has a member release(), it is called for each element that leaves.
+/// If T has a release() method, it is called when an element is removed.
 template <class T>
 class Ring {
  public:
@@ -44,13 +44,13 @@ class Ring {
     count_ += 1;
     return back();
   }
-  /// The slot keeps its element's memory, for extend().
+  /// The slot keeps the element's memory so that extend() can reuse it.
   void pop_front() {
     release(front());
     first_ = (first_ + 1) & (slots_.size() - 1);
     count_ -= 1;
   }
-  /// The elements before `at` move, so this is quick near the front.
+  /// Shifts the elements before `at`, so erasing near the front is cheap.
   void erase(std::size_t at) {
     for (; at > 0; --at) (*this)[at] = std::move((*this)[at - 1]);
     pop_front();
@@ -61,7 +61,7 @@ class Ring {
     count_ = 0;
   }
 
-  /// All slots, also those that hold no element. It is for measuring memory.
+  /// All slots, including unused ones. For memory accounting.
   [[nodiscard]] const std::vector<T>& slots() const { return slots_; }
 
   /// Drops every element for which `unwanted` holds; the others keep their order.

@@ -8,16 +8,15 @@
 //     SNOWFLK_STATE(granted_, SNOWFLK_NOT_STATE(names_));
 //   };
 //
-// The simulator compares, hashes and prints whole worlds by these lists (sim/state). A list names
-// every member, in the order of the declarations. SNOWFLK_NOT_STATE marks those that are no state:
-// buffers that are reused from step to step, options, whatever follows from the others. A list that
-// lacks a member fails to compile where it is read, because a structured binding must name every
-// member.
+// The simulator uses these lists to compare, hash and print whole simulated clusters (sim/state). A
+// list names every member in declaration order. SNOWFLK_NOT_STATE excludes members such as scratch
+// buffers, options and derived data. An incomplete list fails to compile where it is used, because
+// a structured binding must name every member.
 #pragma once
 
 namespace snowflk {
 
-/// Reads the lists, including private members (sim/state/walk.hpp).
+/// Friend through which the simulator visits private members (sim/state/walk.hpp).
 struct StateAccess;
 
 }  // namespace snowflk
@@ -34,5 +33,5 @@ struct StateAccess;
   }                                                    \
   static constexpr char kMembers[] = #__VA_ARGS__
 
-/// Expands to its arguments. The lists' reader finds the marked members in the text of the list.
+/// Expands to its arguments. The simulator finds excluded members by parsing the stringified list.
 #define SNOWFLK_NOT_STATE(...) __VA_ARGS__

@@ -1,5 +1,5 @@
-// The quantities of the system. Each is a type of its own, with only the arithmetic that makes
-// sense.
+// Strong types for terms, indexes, ids and time. Each supports only the arithmetic that makes sense
+// for it.
 //
 // A scalar type has one member, `value`, and the constant `kScalar`, by which codec, printer and
 // digest (base/describe.hpp) recognise it.
@@ -20,7 +20,7 @@ using u64 = std::uint64_t;
 using i32 = std::int32_t;
 using i64 = std::int64_t;
 
-/// Borrowed bytes. The function that takes them says for how long.
+/// A non-owning view of bytes. Functions that keep one document the lifetime they need.
 using Bytes = std::span<const std::byte>;
 using MutableBytes = std::span<std::byte>;
 
@@ -49,7 +49,7 @@ struct LogIndex {
   friend constexpr auto operator<=>(LogIndex, LogIndex) = default;
 };
 
-/// A member of the cluster. Zero is nobody: no leader, no vote, the empty sender.
+/// Identifies a cluster member. Zero means none, as in "no leader" or "no vote".
 struct NodeId {
   static constexpr bool kScalar = true;
   u32 value = 0;
@@ -57,14 +57,14 @@ struct NodeId {
   friend constexpr auto operator<=>(NodeId, NodeId) = default;
 };
 
-/// Which cluster a frame or a directory belongs to.
+/// Identifies the cluster that a frame or a data directory belongs to.
 struct ClusterId {
   static constexpr bool kScalar = true;
   u64 value = 0;
   friend constexpr auto operator<=>(ClusterId, ClusterId) = default;
 };
 
-/// How often a node's directory has been started. The first start is 1.
+/// Counts how many times a data directory has been opened. The first start is incarnation 1.
 struct Incarnation {
   static constexpr bool kScalar = true;
   u64 value = 0;
@@ -110,13 +110,13 @@ struct Instant {
   friend constexpr auto operator<=>(Instant, Instant) = default;
 };
 
-/// Later than every instant a clock shows: no deadline.
+/// Later than any clock value; means "no deadline".
 inline constexpr Instant kNever{INT64_MAX};
-/// Earlier than every instant a clock shows.
+/// Earlier than any clock value.
 inline constexpr Instant kLongAgo{INT64_MIN};
 
-/// Milliseconds since 1970, from a wall clock that may jump. It only stamps entries; no decision
-/// depends on it.
+/// Milliseconds since the Unix epoch, from a wall clock that may jump. Used for entry timestamps
+/// and key expiry, never for Raft's timeouts or for ordering.
 struct WallTime {
   static constexpr bool kScalar = true;
   i64 value = 0;
