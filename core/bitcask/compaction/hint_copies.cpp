@@ -44,8 +44,8 @@ void HintCopies::go_on(std::span<const FoundFile> files, bool may_begin, Store& 
   }
   if (!may_begin || lacking_.empty()) return;
   decoder_ = HintDecoder{lacking_.back().number};
-  // The copy is written under a number that no hint has. So a partial copy is never read, and is
-  // removed after a crash.
+  // Write under a temporary file number that matches no hint, so that a partial copy is never read
+  // and is cleaned up after a crash.
   file_.create({FileKind::hint_copy, store.take_number()}, lacking_.back().bytes, out);
 }
 

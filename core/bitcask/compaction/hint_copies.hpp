@@ -1,9 +1,10 @@
-// Keeps a copy of each hint that counts, so that a node can rebuild lost hints without a peer.
+// Keeps a second copy of each live hint file, so that a node can restore lost hints without a peer.
 //
-// The records alone are not enough for that: they do not say which of them took effect, nor what
-// was deleted. A copy is checked as it is made, and gets its name once it is whole and durable. No
-// manifest lists it, and no write waits for it. The copies that a start finds are compared with
-// their hints, and made anew if they differ.
+// Hints cannot be rebuilt from the data files: records do not show which writes took effect or
+// which keys were deleted. A hint is verified while it is copied, and the copy gets its final name
+// once it is complete and durable. Copies are not in the manifest, and no client write waits for
+// them. After startup, existing copies are compared with their originals and rewritten if they
+// differ.
 #pragma once
 
 #include <optional>
@@ -18,27 +19,26 @@
 
 namespace snowflk::bitcask {
 
-/// Compares hints with their copies, a portion at a time. A copyable value.
+/// Compares hint files with their copies, one chunk at a time.
 class CopyCheck {
  public:
   void add(const ManifestFile& hint) { hints_.push_back(hint); }
-  /// Reads on. Returns a hint that counts and differs from its copy.
+  /// Continues the comparison. Returns a hint that is in the manifest and differs from its copy.
   std::optional<ManifestFile> go_on(const Store& store, Output out);
-  /// False: the read belongs to another part.
+  /// Returns false if this object did not issue the read.
   bool on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, Output out);
-  /// The reads that are under way will not be reported.
+  /// Abandons in-flight reads, whose completions will never arrive.
   void forget_reads();
 
  private:
-  std::vector<ManifestFile> hints_;  // the last one is compared
-  u64 offset_ = 0;                   // of the portion that is read
-  u64 length_ = 0;                   // 0: there is none
+  std::vector<ManifestFile> hints_;  // still to compare; back() is in progress
+  u64 offset_ = 0;                   // file offset of the current chunk
+  u64 length_ = 0;                   // length of the current chunk; 0 if none
   RangeReader hint_;
   RangeReader copy_;
   SNOWFLK_STATE(hints_, offset_, length_, hint_, copy_);
 };
 
-/// A copyable value.
 class HintCopies {
  public:
   /// Whether a copy is being made.
@@ -46,15 +46,15 @@ class HintCopies {
   /// Whether the disk may still read from this object's write buffer.
   [[nodiscard]] bool busy() const { return file_.busy(); }
 
-  /// Removes the copies of former hints, and goes on with the next one that is missing. `files`:
-  /// the directory's files. If the disk refuses a copy, it is tried again after the next snapshot.
+  /// Removes copies of obsolete hints and works on the next missing copy. `files` is the directory
+  /// listing. A copy that fails for lack of space is retried after the next snapshot.
   void go_on(std::span<const FoundFile> files, bool may_begin, Store& store, Output out);
-  /// Returns rot if the read has shown that a hint is damaged.
+  /// Handles a completed read. Returns `ReadStatus::rot` if it shows that a live hint is corrupt.
   ReadStatus on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, Store& store,
                      Output out);
   void on_done(u64 up_to, Output out) { file_.on_done(up_to, out); }
   bool on_refused(u64 sequence, DiskError error) { return file_.on_refused(sequence, error); }
-  /// The store is opened again. REQUIRES: the disk has ended all operations.
+  /// Abandons work in progress when the store is reopened. REQUIRES: no disk operation in flight.
   void forget_work();
 
  private:
@@ -64,13 +64,13 @@ class HintCopies {
   void end_copy();
 
   u64 planned_after_ = UINT64_MAX;     // store.snapshots() at the last plan()
-  std::vector<ManifestFile> lacking_;  // hints without a copy; the last one is copied
+  std::vector<ManifestFile> lacking_;  // hints without a copy; back() is in progress
   RangeReader reader_;
   HintDecoder decoder_;
   FileWriter file_;
   bool surveyed_ = false;
   CopyCheck check_;
-  std::vector<ManifestFile> faulty_;  // hints whose copies the start found missing or damaged
+  std::vector<ManifestFile> faulty_;  // hints whose copy was missing or corrupt at startup
   SNOWFLK_STATE(planned_after_, lacking_, reader_, decoder_, file_, surveyed_, check_, faulty_);
 };
 

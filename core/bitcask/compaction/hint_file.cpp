@@ -7,13 +7,13 @@ namespace {
 
 constexpr Duration kRetry = milliseconds(100);
 
-/// Null: there are none.
+/// Returns the table of expiry times, or null if no key has one.
 const Keydir* deadlines_of(const HintFile::Content& content) {
   return content.deadlines != nullptr && content.deadlines->size() != 0 ? content.deadlines
                                                                         : nullptr;
 }
 
-// A chunk is closed when it is full, so it has one row at least.
+// Upper bound on the encoded size of `keys`, including the chunk headers.
 u64 bytes_of_rows(const Keydir& keys) {
   const u64 rows = keys.size() * kHintRowBytes + keys.key_bytes_bound();
   return rows + (rows / kChunkBytes + keys.tables() + 3) * kChunkHeadBytes;
@@ -46,12 +46,13 @@ void HintFile::create(const Content& content, Store& store, Output out) {
   ended_ = false;
   retry_at_ = kNever;
   u64 bytes = bytes_for(content);
-  // Keys may be added meanwhile.
+  // Leave space for keys that are added during the write.
   if (content.changed != nullptr && !store.is_quiet()) bytes += bytes / 4;
   file_.create({FileKind::hint, number}, align_up(bytes, kBlockBytes), out);
 }
 
-/// A table that is split off after the end has no row that the hint lacks.
+/// Whether keydir tables remain to be written. Tables created by a split after encoding has
+/// finished hold no rows that this hint needs.
 bool HintFile::has_tables(const Content& content) const {
   if (ended_) return false;
   const Keydir* deadlines = deadlines_of(content);
@@ -94,7 +95,7 @@ bool HintFile::go_on(Instant now, const Content& content, Store& store, Output o
     ended_ = true;
   }
   if (file_.position() + portion_.size() > file_.size()) {
-    // Many keys were added meanwhile: a larger file is made.
+    // The keydir outgrew the preallocated file. Start over with a larger one.
     store.discard(file_.file());
     begin();
     return true;

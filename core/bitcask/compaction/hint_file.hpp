@@ -1,4 +1,4 @@
-// Writes the places of many keys into a new hint, table by table.
+// Writes a keydir to a new hint file incrementally, a few hash tables per step.
 #pragma once
 
 #include <vector>
@@ -11,38 +11,37 @@
 
 namespace snowflk::bitcask {
 
-/// A copyable value.
 class HintFile {
  public:
   struct Content {
     const Keydir& keys;
-    /// The rest of the state (snapshot_state.hpp); empty: the hint has none.
+    /// The encoded snapshot state other than keys (snapshot_state.hpp); may be empty.
     Bytes state;
-    /// Set if keys may change while they are written: those that have changed so far. They are left
-    /// to the next hint. If both hints had them, an install would send their values twice.
+    /// If `keys` can change during the write: the keys modified so far. They are left to the next
+    /// hint file, because a snapshot transfer would send a value twice if both files listed it.
     const Keydir* changed = nullptr;
     const Keydir* deadlines = nullptr;
   };
 
-  /// A file size that is enough for all rows and the state.
+  /// Returns an upper bound on the file size needed for `content`.
   static u64 bytes_for(const Content& content);
 
   [[nodiscard]] bool busy() const { return file_.busy(); }
   [[nodiscard]] bool lacks_space() const { return file_.step() == FileStep::full; }
-  /// Gives the file up. REQUIRES: !busy().
+  /// Abandons the file and schedules its removal. REQUIRES: !busy().
   void drop(Store& store);
-  /// Begins a new hint.
+  /// Resets the writer for a new hint file.
   void begin();
-  /// Does a bounded piece of the work. Returns whether there is more to do at once.
+  /// Does a bounded amount of work. Returns true if it should be called again immediately.
   bool go_on(Instant now, const Content& content, Store& store, Output out);
   [[nodiscard]] bool done() const { return file_.step() == FileStep::synced; }
-  /// REQUIRES of both: done().
+  /// The manifest entry and the row count of the finished file. REQUIRES: done().
   [[nodiscard]] ManifestFile listed() const {
     return {.number = file_.file().number, .bytes = file_.size()};
   }
   [[nodiscard]] u64 rows() const { return rows_; }
 
-  /// When it tries again on a full disk; kNever: it waits for nothing but the disk.
+  /// When to retry after the disk was full; `kNever` if no retry is pending.
   [[nodiscard]] Instant deadline() const { return retry_at_; }
   void on_done(u64 up_to, Output out) { file_.on_done(up_to, out); }
   bool on_refused(u64 sequence, DiskError error) { return file_.on_refused(sequence, error); }
@@ -54,11 +53,11 @@ class HintFile {
 
   FileWriter file_;
   HintEncoder encoder_{0};
-  std::size_t table_ = 0;  // the next one to write
+  std::size_t table_ = 0;  // next keydir table to write
   std::size_t deadline_table_ = 0;
   u64 rows_ = 0;
-  bool ended_ = false;              // all is in the file, or in portion_
-  std::vector<std::byte> portion_;  // to be written next
+  bool ended_ = false;              // all content has been encoded
+  std::vector<std::byte> portion_;  // encoded bytes not yet written
   Instant retry_at_ = kNever;
   SNOWFLK_STATE(file_, encoder_, table_, deadline_table_, rows_, ended_, portion_, retry_at_);
 };

@@ -11,14 +11,21 @@ namespace snowflk::bitcask {
 namespace {
 
 constexpr u64 kPostponedBytesMin = 32ULL << 10;
-/// A file is old once its age exceeds this many times the number of files. Its live records are
-/// then unlikely to die soon.
+/// A file is old once its age exceeds this multiple of the file count. Its live records are then
+/// unlikely to be overwritten soon.
 constexpr u64 kOldTurnovers = 16;
 
+// A file is a merge candidate if at most this many eighths of it are live.
+constexpr u64 kLiveEighthsDefault = 1;
+constexpr u64 kLiveEighthsOldOrBloated = 4;  // bloated: over twice the live data on disk
+constexpr u64 kLiveEighthsIdleAndBloated = 6;
+constexpr u64 kLiveEighthsThorough = 7;
+
+/// Whether merging would reclaim at least an eighth of the bytes.
 bool gives_back(const FileUse& use) { return 8 * merged_bytes(use.live) <= 7 * use.bytes; }
 
-/// A file gets emptier over time, and so cheaper to merge. So most files are left alone until the
-/// space is needed.
+/// Returns the merge candidates, emptiest first. Files get cheaper to merge as their records die,
+/// so most are left alone until the space is needed. `joins` includes all small files.
 std::vector<FileUse*> worth_merging(std::span<FileUse> files, const MergeRules& rules, bool joins) {
   std::vector<FileUse*> emptiest;
   u64 bytes = 0;
@@ -37,9 +44,11 @@ std::vector<FileUse*> worth_merging(std::span<FileUse> files, const MergeRules& 
   std::vector<FileUse*> worth;
   for (FileUse* file : emptiest) {
     const u64 age = rules.next_number - (file->number & ~kMergedBit);
-    u64 live_eighths = bytes > 2 * live || age > kOldTurnovers * files.size() ? 4 : 1;
-    if (rules.slack == 0 && bytes + hinted > 2 * live) live_eighths = 6;
-    if (rules.thorough) live_eighths = 7;
+    u64 live_eighths = bytes > 2 * live || age > kOldTurnovers * files.size()
+                           ? kLiveEighthsOldOrBloated
+                           : kLiveEighthsDefault;
+    if (rules.slack == 0 && bytes + hinted > 2 * live) live_eighths = kLiveEighthsIdleAndBloated;
+    if (rules.thorough) live_eighths = kLiveEighthsThorough;
     const bool is_joined = joins && file->bytes < rules.small_bytes;
     if (8 * file->live > live_eighths * file->bytes && !is_joined) continue;
     worth.push_back(file);
@@ -73,7 +82,7 @@ u64 choose_files(std::span<FileUse> files, const MergeRules& rules, const NodeBo
     const u64 live = sum.live + file->live;
     const bool fits =
         live <= bounds.merge_bytes_max && sum.records + file->records <= bounds.merge_records_max;
-    // A file that gives back nothing must not stand in the way of a large one that does.
+    // A selection that reclaims too little must not crowd out a large file that is worth merging.
     const bool replaces =
         !fits && !gives_back(sum) && gives_back(*file) && file->live <= rules.room;
     if (replaces) {

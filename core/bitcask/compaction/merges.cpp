@@ -12,11 +12,12 @@
 namespace snowflk::bitcask {
 namespace {
 
-/// A merge writes at most 125 MB a second. It makes up for a short delay, such as a late timer.
+/// Limits a merge to 125 MB/s. It may catch up after a short delay, such as a late timer.
 constexpr Duration kTimePerByte{8};
 constexpr Duration kDelayMax = milliseconds(10);
 
-/// In a loop from `next` to `end`, prefetches the keys in groups. key_at(place) gives each.
+/// Call on each iteration of a loop over [next, end) to prefetch keydir entries in groups.
+/// key_at(i) returns the i-th key.
 template <class KeyAt>
 void prefetch_group(const Records& records, std::size_t next, std::size_t end, KeyAt key_at) {
   if (next % Records::kPrefetchMax != 0) return;
@@ -51,8 +52,8 @@ void Merges::begin(const Records& records, const Store& store, bool thorough, u6
     if (!is_merged(number)) uses_.push_back({.number = number, .bytes = file.bytes});
   }
   std::ranges::sort(uses_, {}, &FileUse::number);
-  // Files that take twice their live data reach three times when a sixth of their bytes has died.
-  // Looking again after an eighth leaves a margin.
+  // Space amplification grows from 2 to 3 once a sixth of the bytes on disk has died. Measuring
+  // again after an eighth leaves a margin.
   outdated_at_ = records.dead_bytes();
   for (const FileUse& use : uses_) outdated_at_ += use.bytes / 8;
   table_ = 0;
@@ -105,7 +106,7 @@ void Merges::mark(const Keydir& keys, u64 records_max) {
   next_ = moves_.size();
 }
 
-/// A piece of a heapsort: the first next_ moves are the heap. Returns whether all are sorted.
+/// Incremental heapsort; the first `next_` moves form the heap. Returns true when fully sorted.
 bool Merges::sort(u64 moves_max) {
   for (std::size_t i = 0; i < moves_max && next_ > 0; ++i, --next_) {
     std::ranges::pop_heap(std::span{moves_}.first(next_), {}, &Move::from);
@@ -127,7 +128,8 @@ bool Merges::go_on(Instant now, Records& records, Store& store, Output out) {
     case MergeStep::marking:
       while (table_ < end) mark(keys, bounds.merge_records_max);
       if (table_ < keys.tables_end()) return true;
-      // A table that splits from now on has been visited. More marks would break the heap.
+      // Stop collecting: tables that split from now on were already visited, and adding records
+      // during the sort would break the heap.
       step_ = MergeStep::sorting;
       [[fallthrough]];
     case MergeStep::sorting:
@@ -150,7 +152,7 @@ bool Merges::go_on(Instant now, Records& records, Store& store, Output out) {
   return false;
 }
 
-/// Returns whether there is more to do at once.
+/// Reads the next records to learn their sizes. Returns true if more work is ready immediately.
 bool Merges::size(Instant now, const Store& store, Output out) {
   if (reading_) return false;
   if (next_ == moves_.size()) {
@@ -161,7 +163,7 @@ bool Merges::size(Instant now, const Store& store, Output out) {
   return false;
 }
 
-/// Whether the rate limit delays `bytes`. If not, they are charged to it.
+/// Returns true if the merge must wait for the rate limiter. Otherwise charges it with `bytes`.
 bool Merges::pauses(Instant now, u64 bytes) {
   pauses_ = now < next_copy_;
   if (pauses_) return true;
@@ -187,7 +189,7 @@ void Merges::start_copying(Store& store, Output out) {
 void Merges::copy(Instant now, const Store& store, Output out) {
   if (reading_ || file_.step() == FileStep::busy) return;
   if (file_.step() == FileStep::full) {
-    // Files without live records still go. That may make room for the next merge.
+    // The disk is full. Still remove fully dead files, which may free space for the next merge.
     for (FileUse& use : uses_) use.chosen = use.live == 0;
     if (std::ranges::any_of(uses_, &FileUse::chosen)) return finish(false, store.bounds());
     // A smaller merge may fit.
@@ -212,7 +214,7 @@ void Merges::copy(Instant now, const Store& store, Output out) {
   }
 }
 
-/// Reads the next records that lie close together in one file.
+/// Issues one read for the next group of nearby records in the same file.
 void Merges::ask(const Store& store, Output out) {
   const auto first = RecordLocation::unpack(moves_[next_].from);
   u64 end = first.offset + first.length;
@@ -248,7 +250,7 @@ ReadStatus Merges::on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes,
   return take(got, records, store, out);
 }
 
-/// Copies the records that still count.
+/// Verifies the records in a completed read, and copies those that are still live.
 ReadStatus Merges::take(Bytes bytes, const Records& records, Store& store, Output out) {
   const u64 number = file_.file().number | kMergedBit;
   const auto bytes_of = [&](const Move& move) {
@@ -267,7 +269,7 @@ ReadStatus Merges::take(Bytes bytes, const Records& records, Store& store, Outpu
     const auto record = store.check_record(location, bytes_of(move));
     if (!record) return missed(location, record.error(), store, out);
     tries_ = {};
-    if (keys.find(record->key) != move.from) continue;  // It has another value by now.
+    if (keys.find(record->key) != move.from) continue;  // overwritten or deleted since
     keep_key(move, record->key);
     if (sizes_) {
       move.to = RecordLocation::of(location.segment, location.offset, record->bytes).pack();
@@ -304,7 +306,7 @@ void Merges::skip_rotten() {
   tries_ = {};
 }
 
-/// Compares what was written with what the disk returns.
+/// Verifies the read-back of the new file against the CRC of what was written.
 ReadStatus Merges::check(Bytes bytes, Store& store, Output out) {
   if (bytes.empty()) {
     if (tries_.missed(ReadFault::too_short) != ReadVerdict::again) {
@@ -326,10 +328,10 @@ ReadStatus Merges::check(Bytes bytes, Store& store, Output out) {
   return ReadStatus::taken;
 }
 
-/// The new file is not what was written. The old ones are as they were.
+/// Aborts the merge after a read error or a failed verification. The input files are untouched.
 void Merges::give_up(Store& store) {
   if (!sizes_) store.discard(file_.file());
-  tries_ = {};  // Otherwise one misread in the next merge would count as rot.
+  tries_ = {};  // Otherwise one bad read in the next merge would count as corruption.
   file_.close();
   step_ = MergeStep::idle;
 }
@@ -341,7 +343,7 @@ void Merges::start_moving() {
   next_ = 0;
 }
 
-/// The key in a damaged record may be damaged too, so it is looked up in the keydir.
+/// Finds the keys of corrupt records by scanning the keydir; the key on disk cannot be trusted.
 void Merges::name(const Keydir& keys) {
   table_ = keys.for_each_in(table_, [&](Bytes key, u64 slot) {
     const auto move = std::ranges::lower_bound(moves_, slot, {}, &Move::from);
@@ -371,7 +373,8 @@ bool Merges::move(Records& records, const NodeBounds& bounds) {
   return false;
 }
 
-/// `made`: a file was made. The chosen files that hold no other records are useless.
+/// Ends the merge and marks the fully copied input files obsolete. `made`: an output file was
+/// written.
 void Merges::finish(bool made, const NodeBounds& bounds) {
   if (made) ready_.made.push_back({.number = file_.file().number, .bytes = file_.size()});
   const bool all = moves_.size() < bounds.merge_records_max;

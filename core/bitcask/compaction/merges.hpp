@@ -1,14 +1,15 @@
-// Merges: copies the records that still count out of files that are mostly dead.
+// Merging (Bitcask's compaction) reclaims space by copying live records out of mostly dead files.
 //
-// merge_choice.hpp says which files are worth it. Their live records are those that the keydir
-// names, so a merge knows records, never commands. They are copied into a new file, which is synced
-// and read back before a key is pointed there. The old file is removed by the next snapshot; until
-// then, a start uses it.
+// merge_choice.hpp selects the input files. A record is live if the keydir points to it, so a merge
+// never interprets commands. Live records are copied to a new file, which is synced and read back
+// before the keydir is updated. The input files are removed by the next snapshot; until then,
+// recovery still uses them.
 //
-// Hints of earlier formats lack the sizes of small records. A file that may be worth merging is
-// first read to learn those sizes, and then all files are measured again.
+// Older hint formats omit the sizes of small records. A candidate file with such records is first
+// read to learn their sizes, and then all files are measured again.
 //
-// All work goes in small pieces, and readers never wait: a record is the same in both places.
+// The work is done in small increments. Readers never wait, because the old and the new location
+// hold the same record.
 #pragma once
 
 #include <vector>
@@ -25,17 +26,16 @@
 namespace snowflk::bitcask {
 
 SNOWFLK_ENUM(MergeStep, idle,
-             measuring,  // how much of each file is live
-             marking,    // which records are copied
-             sorting,    // by their places
-             sizing,     // reads them for their sizes instead
+             measuring,  // sums the live bytes of each file
+             marking,    // collects the records to copy
+             sorting,    // sorts those records by location
+             sizing,     // reads records of unknown size, instead of copying
              copying,
-             checking,  // reads the new file back
-             naming,    // looks for the keys of damaged records
-             moving     // points the keys there
+             checking,  // reads the new file back to verify it
+             naming,    // looks up the keys of corrupt records
+             moving     // points the keydir at the new file
 );
 
-/// A copyable value.
 class Merges {
  public:
   [[nodiscard]] MergeStep step() const { return step_; }
@@ -43,27 +43,28 @@ class Merges {
   [[nodiscard]] bool busy() const { return file_.busy(); }
   /// Looks for files that are worth merging; see MergeRules. REQUIRES: step() is idle.
   void begin(const Records& records, const Store& store, bool thorough, u64 room);
-  /// Whether another look is worth it: much has died since begin(), or copies were postponed.
+  /// Whether begin() is worth calling again, because many records have died or copying was
+  /// postponed.
   [[nodiscard]] bool is_outdated(const Records& records) const {
     return postponed_ || records.dead_bytes() > outdated_at_;
   }
-  /// Does a bounded piece of the work. Returns whether there is more to do at once.
+  /// Does a bounded amount of work. Returns true if it should be called again immediately.
   bool go_on(Instant now, Records& records, Store& store, Output out);
-  /// kNever: it waits for nothing but the disk.
+  /// When the rate limiter allows the merge to resume; `kNever` if it is not throttled.
   [[nodiscard]] Instant deadline() const { return pauses_ ? next_copy_ : kNever; }
-  /// Takes the result of a disk read. Returns not_mine for a read that belongs to another part.
+  /// Handles a completed read. Returns `not_mine` if this object did not issue it.
   ReadStatus on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, Records& records,
                      Store& store, Output out);
-  /// The place of the rot. REQUIRES: on_read returned rot.
+  /// The location of the corrupt record. REQUIRES: on_read() reported corruption.
   [[nodiscard]] const RecordLocation& rotten() const { return rotten_; }
-  /// Goes on without that record. Its key gets bitcask::kDamageMark. REQUIRES: on_read returned
-  /// rot.
+  /// Skips the corrupt record; its key will point to `kDamageMark`. REQUIRES: on_read() reported
+  /// corruption.
   void skip_rotten();
 
-  /// Whether some keys point into a file that ready() does not have yet. A snapshot of these keys
-  /// would not list that file, and the next start would remove it.
+  /// Whether some keys point into a file that is not yet in ready(). A snapshot taken now would
+  /// omit that file from the manifest, and recovery would delete it.
   [[nodiscard]] bool is_half_moved() const { return step_ == MergeStep::moving && next_ != 0; }
-  /// What the next snapshot is to list and to remove.
+  /// The files that the next snapshot must add to and remove from the manifest.
   [[nodiscard]] const MergedFiles& ready() const { return ready_; }
   MergedFiles take_ready();
 
@@ -103,25 +104,25 @@ class Merges {
 
   MergeStep step_ = MergeStep::idle;
   MergeRules rules_;
-  u64 outdated_at_ = UINT64_MAX;  // the Records::dead_bytes() at which to look again
-  Instant next_copy_{INT64_MIN};  // by the rate limit
-  bool pauses_ = false;           // it waits for next_copy_
+  u64 outdated_at_ = UINT64_MAX;  // `Records::dead_bytes()` threshold for measuring again
+  Instant next_copy_{INT64_MIN};  // earliest time that the rate limit allows
+  bool pauses_ = false;           // throttled until `next_copy_`
   bool postponed_ = false;
-  bool sizes_ = false;         // The records stay where they are, and get their sizes.
+  bool sizes_ = false;         // this pass only learns record sizes, and copies nothing
   std::vector<FileUse> uses_;  // ascending by number
-  std::size_t table_ = 0;      // the next one to visit
+  std::size_t table_ = 0;      // next keydir table to visit
   std::vector<Move> moves_;
-  std::vector<std::byte> keys_;  // of moves_
-  std::size_t next_ = 0;         // the next of moves_
-  std::size_t window_end_ = 0;   // of moves_: those that the read covers
+  std::vector<std::byte> keys_;  // concatenated keys of `moves_`
+  std::size_t next_ = 0;         // next index into `moves_`
+  std::size_t window_end_ = 0;   // end of the `moves_` covered by the current read
   DiskRead read_;
   bool reading_ = false;
   ReadRetries tries_;
   RecordLocation rotten_;
   FileWriter file_;
   std::vector<std::byte> portion_;
-  u32 written_crc_ = 0;  // of all bytes written
-  u32 read_crc_ = 0;     // of all that were read back
+  u32 written_crc_ = 0;  // CRC of the bytes written
+  u32 read_crc_ = 0;     // CRC of the bytes read back
   MergedFiles ready_;
   SNOWFLK_STATE(step_, rules_, outdated_at_, next_copy_, pauses_, postponed_, sizes_, uses_, table_,
                 moves_, keys_, next_, window_end_, read_, reading_, tries_, rotten_, file_,

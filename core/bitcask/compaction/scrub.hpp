@@ -1,6 +1,7 @@
-// Reads the hints and all live records slowly, to find damage while the peers still have copies.
+// Background scrubber: slowly verifies hint files and live records, to detect corruption while
+// peers still have good copies.
 //
-// One read is under way at a time: at most 200 a second, and 10 MB.
+// It issues one read at a time, limited to 200 reads and 10 MB per second.
 #pragma once
 
 #include <vector>
@@ -12,7 +13,6 @@
 
 namespace snowflk::bitcask {
 
-/// A copyable value.
 class Scrub {
  public:
   enum class Finding : u8 { not_mine, none, hint, record };
@@ -25,7 +25,7 @@ class Scrub {
   Finding on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, const Keydir& keys,
                   const Store& store, Output out);
 
-  /// REQUIRES: on_read has found a record.
+  /// The location of the corrupt record. REQUIRES: on_read() returned `Finding::record`.
   [[nodiscard]] RecordLocation rotten() const { return RecordLocation::unpack(places_.back()); }
   /// How many passes are complete.
   [[nodiscard]] u64 passes() const { return passes_; }
@@ -37,11 +37,11 @@ class Scrub {
   Instant next_at_ = kNever;
   u64 passes_ = 0;
   RangeReader reader_;
-  std::size_t table_ = 0;            // the next one of the keydir
-  std::size_t visited_ = 0;          // the table before it; the numbers may have gaps
-  std::vector<u64> places_;          // of that table; the last one is next
-  u32 wrong_ = 0;                    // how often that place was read with wrong bytes
-  std::vector<ManifestFile> hints_;  // the last one is next
+  std::size_t table_ = 0;            // next keydir table to visit
+  std::size_t visited_ = 0;          // current table; table numbers may have gaps
+  std::vector<u64> places_;          // its unchecked record locations; back() is next
+  u32 wrong_ = 0;                    // checksum failures of the current record
+  std::vector<ManifestFile> hints_;  // unchecked hint files; back() is next
   u64 hint_at_ = 0;
   HintDecoder decoder_;
   SNOWFLK_STATE(next_at_, passes_, reader_, table_, visited_, places_, wrong_, hints_, hint_at_,

@@ -8,7 +8,7 @@
 namespace snowflk::bitcask {
 namespace {
 
-/// Hints may always waste so much.
+/// Wasted space in hint files that is always tolerated.
 constexpr u64 kHintSlackBytes = kShippedBounds.hints_max * kBlockBytes;
 
 bool uses_state_hints(const Store& store) { return store.newest_format() > kSizedFormat; }
@@ -39,8 +39,8 @@ void Snapshots::begin(const Records& records, const Store& store, u64 room) {
   const u64 rows = records.keydir().size() + deadlines.size();
   const u64 bytes =
       rows * kHintRowBytes + records.keydir().key_bytes_bound() + deadlines.key_bytes_bound();
-  // Each hint has a whole state, and only the last one counts. On a full disk the earlier ones
-  // would take the room that a merge needs.
+  // Every hint holds a full copy of the state, but only the last is used. On a full disk, the stale
+  // copies would take space that merges need.
   const bool state_is_large = state_.size() > std::max(bytes, std::min(kChunkBytes, room / 4));
   const NodeBounds& bounds = store.bounds();
   const bool worth_it = rows_ + records.changes() > 2 * rows + bounds.spare_hint_rows_max ||
@@ -59,7 +59,7 @@ void Snapshots::freeze(LogIndex index, std::vector<std::byte>&& state, MergedFil
   key_count_ = count_keys(records.keydir());
   state_ = std::move(state);
   merged_ = std::move(merged);
-  if (records.was_emptied()) {  // No row says that the earlier keys are gone.
+  if (records.was_emptied()) {  // Older hints must go: erase_all() leaves no tombstones.
     for (const ManifestFile& hint : std::exchange(hints_, {})) {
       store.discard({FileKind::hint, hint.number});
     }
@@ -98,7 +98,7 @@ bool Snapshots::go_on(Instant now, const Kept& kept, Records& records, Store& st
         hints_.push_back(file_.listed());
         rows_ = file_.rows();
       } else if (file_.lacks_space() && !distrusted_) {
-        writes_all_ = false;  // The changes alone take less.
+        writes_all_ = false;  // Fall back to an incremental snapshot, which is smaller.
         lacked_room_ = true;
       } else {
         return file_.go_on(now,

@@ -1,17 +1,21 @@
 // Takes snapshots: "the current system state is written to a snapshot on stable storage, then the
 // entire log up to that point is discarded" (§7).
 //
-// No value is copied. A snapshot is the keydir as it was after one entry: where the record of each
-// key lies. It is written as hints (bitcask/format/hint.hpp), each with the keys that have changed
-// since the one before. When the hints have many more rows than there are keys, a snapshot writes
-// all keys: first those that have not changed since the previous snapshot, table by table, while
-// commands go on; then those that have, as they were at the new snapshot's entry.
-// Later rows override earlier ones, so the result is the state at that entry.
-// The last hint also has the rest of the state. If that is large, it gets a hint of its own, which
-// the next snapshot removes. Otherwise each snapshot would use up more of a full disk.
+// A snapshot copies no values. It is the keydir (key to record location) as of one log index,
+// stored as a chain of hint files (bitcask/format/hint.hpp) in which later rows override earlier
+// ones.
 //
-// A snapshot counts once the manifest lists it. That also proves that the batches which it names
-// were durable.
+// Most snapshots are incremental: they add a hint with the keys modified since the last snapshot.
+// When the chain has many more rows than there are keys, a full snapshot replaces it. That first
+// writes the unmodified keys, table by table, while commands keep being applied. It then freezes
+// the set of modified keys at the snapshot index, and writes those.
+//
+// The last hint also holds the state other than keys. If that state is large, it goes into a
+// separate hint, which the next snapshot removes; otherwise old copies would pile up on a full
+// disk.
+//
+// A snapshot takes effect when the manifest lists it. The manifest then also proves that the
+// batches that the snapshot refers to were durable.
 #pragma once
 
 #include <vector>
@@ -25,51 +29,50 @@
 namespace snowflk::bitcask {
 
 SNOWFLK_ENUM(SnapshotStep, idle,
-             writing_all,  // a hint with all other keys
-             placing,      // waits until each frozen value has a place on disk
-             writing,      // a hint with the frozen keys and the rest of the state
-             listing       // waits until the manifest can be changed
+             writing_all,  // full snapshot only: writes the unmodified keys
+             placing,      // waits until every frozen value is on disk
+             writing,      // writes the frozen keys and the remaining state
+             listing       // waits until the manifest can be updated
 );
 
-/// What merges have made of the files so far (merges.hpp).
+/// Results of finished merges (merges.hpp) that are not yet in the manifest.
 struct MergedFiles {
   std::vector<ManifestFile> made;
-  std::vector<u64> useless;  // bitcask::data_file() of each: their records lie elsewhere
+  std::vector<u64> useless;  // obsolete input files, numbered as for data_file()
   SNOWFLK_STATE(made, useless);
   [[nodiscard]] bool empty() const { return made.empty() && useless.empty(); }
 };
 
-/// A copyable value.
 class Snapshots {
  public:
   [[nodiscard]] SnapshotStep step() const { return step_; }
   /// Whether the disk may still read from this object's write buffer.
   [[nodiscard]] bool busy() const { return file_.busy(); }
-  /// The hints are damaged: the next snapshot replaces them all.
+  /// Forces the next snapshot to be a full one, because a hint file is corrupt.
   void distrust() { distrusted_ = true; }
-  /// The start has found that the last hint has no rows.
+  /// Called at startup if the last hint file holds only state and no keys.
   void found_state_hint() { has_state_hint_ = true; }
   [[nodiscard]] bool is_distrusted() const { return distrusted_; }
   /// Whether the node is idle, and its hints plus `more` bytes are a quarter larger than a single
   /// hint with all keys. The next snapshot then writes such a hint.
   [[nodiscard]] bool wastes_space(const Records& records, const Store& store, u64 more = 0) const;
-  /// Begins a snapshot. `room`: it writes all keys only if they take fewer bytes, or if it must.
-  /// REQUIRES: step() is idle.
+  /// Starts a snapshot. It is a full one only if that needs fewer than `room` bytes, or if the
+  /// hints are corrupt. REQUIRES: step() is idle.
   void begin(const Records& records, const Store& store, u64 room);
-  /// Whether the keys are to be set aside now: the caller calls freeze() in the same step.
+  /// Whether the caller must call freeze() in this step.
   [[nodiscard]] bool wants_state() const { return wants_state_; }
-  /// Sets the keys aside. `state`: the encoded SnapshotState after `index`, the last entry applied.
-  /// `merged`: what merges have done until now.
+  /// Captures the modified keys as of `index`, the last applied entry. `state` is the encoded
+  /// `SnapshotState` at that index, and `merged` the results of finished merges.
   void freeze(LogIndex index, std::vector<std::byte>&& state, MergedFiles&& merged,
               Records& records, Store& store);
-  /// What stays of the log for followers.
+  /// How much of the log to retain for lagging followers.
   struct Kept {
-    LogIndex after;            // all entries after this one
-    std::size_t segments = 0;  // and so many sealed segments
+    LogIndex after;            // retain all entries after this index
+    std::size_t segments = 0;  // and at least this many sealed segments
   };
-  /// Does a bounded piece of the work. Returns whether there is more to do at once.
+  /// Does a bounded amount of work. Returns true if it should be called again immediately.
   bool go_on(Instant now, const Kept& kept, Records& records, Store& store, Output out);
-  /// When it tries again on a full disk; kNever: it waits for nothing but the disk.
+  /// When to retry after the disk was full; `kNever` if no retry is pending.
   [[nodiscard]] Instant deadline() const { return file_.deadline(); }
 
   void on_done(u64 up_to, Output out) { file_.on_done(up_to, out); }
@@ -85,13 +88,13 @@ class Snapshots {
   std::vector<std::byte> state_;
   MergedFiles merged_;
   HintFile file_;
-  std::vector<ManifestFile> hints_;  // that are written
+  std::vector<ManifestFile> hints_;  // files written so far for this snapshot
   bool writes_all_ = false;
   bool distrusted_ = false;
-  bool lacked_room_ = false;     // The last snapshot had no room to write all keys.
-  bool writes_state_ = false;    // The rows are written, and a hint with only the state follows.
-  bool has_state_hint_ = false;  // The last hint that counts is of that kind.
-  u64 rows_ = 0;                 // of the hints that count and were written since the start
+  bool lacked_room_ = false;     // The last full snapshot ran out of disk space.
+  bool writes_state_ = false;    // The keys are done; now writing a state-only hint.
+  bool has_state_hint_ = false;  // The last hint in the manifest is state-only.
+  u64 rows_ = 0;                 // rows in the live hints written since startup
   SNOWFLK_STATE(step_, wants_state_, index_, key_count_, state_, merged_, file_, hints_,
                 writes_all_, distrusted_, lacked_room_, writes_state_, has_state_hint_, rows_);
 };

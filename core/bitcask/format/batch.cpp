@@ -1,4 +1,4 @@
-// Batches: their division into units, and their encoding.
+// Batch layout and encoding.
 #include "core/bitcask/format/batch.hpp"
 
 #include <algorithm>
@@ -58,14 +58,14 @@ std::byte* put(Bytes bytes, std::byte* at) {
   return at + bytes.size();
 }
 
-/// Writes the checksums from the leaves to the root: for the units of the body, for the units of
-/// checksums, for the head; then copies the head. The body is zero after `filled` bytes.
+/// Computes the checksum tree bottom-up (body sectors, checksum sectors, header), then copies the
+/// header to the trailer. The body must be zero after `filled` bytes.
 void seal(const BatchShape& shape, u64 filled, u32 seed, MutableBytes batch) {
   std::byte* const checksums = batch.data() + kUnitBytes;
   const u64 units_filled = align_up(filled, kUnitBytes) / kUnitBytes;
   u32 crc = 0;
   for (u64 unit = 0; unit < shape.body; ++unit) {
-    // All units of zeros have the same checksum, and most units of a small batch are zero.
+    // Most sectors of a small batch are all zero, so compute their common checksum only once.
     if (unit <= units_filled) {
       crc = crc32c(batch.subspan(shape.body_offset() + unit * kUnitBytes, kUnitBytes), seed);
     }

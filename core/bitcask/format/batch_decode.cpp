@@ -1,4 +1,4 @@
-// Decodes batches. Any bytes are allowed.
+// Decodes and verifies batches. Safe on arbitrary input.
 #include <algorithm>
 
 #include "core/base/assert.hpp"
@@ -29,8 +29,8 @@ BatchHeader decode_header(const std::byte* at) {
                      .flags = load_le<u16>(at + field::kFlagsAt)};
 }
 
-/// Whether the fields are consistent. A valid checksum does not prove that: anybody can compute
-/// one.
+/// Whether the header's fields are consistent. A crafted file can have a valid checksum without
+/// that.
 bool sensible(const BatchHeader& header) {
   if (header.blocks == 0 || header.blocks > kBatchBlocksMax) return false;
   if (header.sequence == 0 || header.durable_upto >= header.sequence) return false;
@@ -51,7 +51,7 @@ class UnitJudge {
  public:
   explicit UnitJudge(u32 seed) : seed_(seed) {}
 
-  /// True if the unit is as it was written.
+  /// Returns true if the sector matches its checksum. Otherwise updates state().
   bool judge(Bytes unit, const std::byte* expected) {
     if (crc32c(unit, seed_) == load_le<u32>(expected)) return true;
     const bool blank = all_zero(unit);

@@ -29,7 +29,7 @@ inline constexpr u64 kFlagsAt = 108;
 inline constexpr u64 kReservedAt = 110;
 static_assert(kReservedAt + 2 == kBatchHeaderBytes);
 
-/// The checksum covers the head unit from here to its end.
+/// The header CRC covers the sector from this offset to its end.
 inline constexpr u64 kCoveredAt = 8;
 
 }  // namespace snowflk::bitcask::field

@@ -21,7 +21,7 @@ constexpr u32 kReused = 4;
 constexpr u32 kDiffers = 8;
 constexpr u32 kExtended = 16;
 
-/// What follows the ids.
+/// Optional fields stored after the array of ids.
 struct Extension {
   static constexpr std::string_view kName = "extension";
   Term as_of_term;
@@ -35,9 +35,9 @@ constexpr std::size_t kKnownBytes = trace::kEncodedSize<KnownDirectory>;
 static_assert(kHeaderBytes + kIdsMax * (8 + 4) + trace::encoded_size(Extension{}) +
                       kKnownDirectoriesMax * kKnownBytes <=
                   kUnitBytes,
-              "the content is written all or not at all");
+              "must fit in one sector to be written atomically");
 
-/// Empty if no field of it is set.
+/// Returns no bytes if no extension field is set.
 std::vector<std::byte> encode_extension(const DirectoryIds& ids) {
   std::vector<std::byte> bytes;
   if (ids.founders.empty() && ids.restored == LogIndex{} && ids.promise == Duration{}) return bytes;
@@ -173,7 +173,7 @@ u64 own_id(const DirectoryIds& ids, const std::vector<NodeId>& founders) {
 
 u64 directory_id(u64 entropy) { return (mix64(entropy) >> 1) | 1; }
 
-// The lowest bit is 0; in all other ids it is 1. The high half identifies the backup.
+// Restored ids are even and all others odd. The high 32 bits identify the backup.
 u64 restored_id(u64 entropy, u64 backup) {
   return (mix64(backup) >> 33 << 32) | (mix64(entropy) >> 34 << 2) | 2;
 }
@@ -224,7 +224,7 @@ void IdsWriter::write(const DirectoryIds& ids, Output out) {
   write_both(out);
 }
 
-// One file is durable before the other is touched.
+// Syncs one file before touching the other, so that a crash leaves at least one intact.
 void IdsWriter::write_both(Output out) {
   first_operation_ = out.disk.issued(Lane::background) + 1;
   const auto issue = [&](const DiskAction& action) {

@@ -1,32 +1,34 @@
-// The ids of the members' directories, as this directory knows them.
+// The files ids.0 and ids.1, which record the id of each member's data directory.
 //
-// A directory draws a random id when it is made. If a disk is lost, the new directory has another
-// id, and the members notice that the node has lost its votes and its log.
-// core/node/membership/member_directories.hpp says what follows from it.
+// A data directory gets a random id when it is created. A node that loses its disk comes back with
+// a different id, so its peers can tell that it has forgotten its votes and its log. See
+// core/node/membership/member_directories.hpp for how they react.
 //
-// Each generation goes into both files, one after the other, so one of them may be lost.
+// Each generation is written to both files in turn, so losing one file is tolerated. Below,
+// "founders" are the initial members of the cluster.
 //
 //   ids.N = envelope "FIDS" |             4096 bytes, zeros at the end
 //     16  generation u64     1, 2, 3 …
 //     24  cluster u64
 //     32  node u32
-//     36  flags u32          1: the cluster has begun | 2: the directory was made without an id
+//     36  flags u32          1: bootstrap is complete | 2: the directory was created without an id
 //                            | 4: it had a log before it got its id | 8: its state must be rebuilt
 //                            | 16: an extension follows
 //     40  count u32          of founders, at most 9
-//     44  doubt u32          0, or the keys at which its state came into doubt: the middle of a
+//     44  doubt u32          0, or the keys of a suspected divergence, as the midpoint of a
 //                            range of positions, whose length is twice the lowest bit that is set
 //     48  lost_votes u64     the directory replaces one that may have voted up to this term
-//     56  as_of u64          the last entry that has replaced or changed members, or was restored
+//     56  as_of u64          index of the last membership change, replacement or restore
 //     64  id[count] u64      by founder, ascending; 0: not known yet. With `founders`: only its own
 //
-//   extension =              since minor 5, if one of its fields is set
+//   extension =              since protocol version 5, if one of its fields is set
 //         as_of_term u64     of that entry; 0: the members have never changed
-//         restored u64       the last entry of the backup; configurations up to there are void
-//         promise i64        the longest promise not to vote that it may have given, in nanoseconds
-//         founders bytes     a u32 each, ascending; only if the node joins or members have changed
-//         members bytes      known*, ascending, at most 18; empty if they have never changed
-//   known = member u32 | id u64 | is_first bool    is_first: the member has joined with it
+//         restored u64       last index of the backup; configurations up to it are ignored
+//         promise i64        the longest leader lease that the node may have granted, in
+//         nanoseconds founders bytes     a u32 each, ascending; only if the node joins or members
+//         have changed members bytes      known*, ascending, at most 18; empty if they have never
+//         changed
+//   known = member u32 | id u64 | is_first bool    is_first: not a replacement directory
 //   id    = 63 bits, odd. That of a restored directory is even, and its bits from 32 on are a hash
 //           of the end of the backup's log
 #pragma once
@@ -52,45 +54,46 @@ struct KnownDirectory {
   static constexpr std::string_view kName = "known_directory";
   NodeId member;
   u64 id = 0;             // 0: not known yet
-  bool is_first = false;  // The member has joined with it, so it replaces none.
+  bool is_first = false;  // The member joined with this directory; it is not a replacement.
   SNOWFLK_FIELDS(KnownDirectory, member, id, is_first);
   friend bool operator==(const KnownDirectory&, const KnownDirectory&) = default;
 };
 
 void encode_known(const std::vector<KnownDirectory>& known, std::vector<std::byte>& out);
-/// Nothing unless `bytes` are whole rows, ascending, and not too many.
+/// Returns nullopt if a row is incomplete, the rows are not ascending, or there are too many.
 std::optional<std::vector<KnownDirectory>> decode_known(Bytes bytes);
 
 struct DirectoryIds {
-  u64 generation = 0;  // 1, 2, 3 …
+  u64 generation = 0;  // incremented by each update, from 1
   Identity identity;
-  /// The members have agreed on these ids, so the node may take part.
+  /// Bootstrap is complete: the members have agreed on these ids, so the node may participate.
   bool begun = false;
-  /// The directory was made by a version that knew no ids.
+  /// The directory was created by a release that predates directory ids.
   bool early = false;
-  /// The directory got this id when it already had a term and a log, which may be older than those
-  /// that the node has had.
+  /// The directory already held a term and a log when it got this id. They may be stale, as in an
+  /// old copy of the directory.
   bool reused = false;
-  /// The node's state differs from that of the majority, and must be rebuilt.
+  /// The node's state has diverged from the majority's, and must be rebuilt.
   bool differs = false;
-  /// The keys at which the state came into doubt (core/node/audit/comparison.hpp); 0: no doubt.
+  /// The key range of a suspected divergence (core/node/audit/comparison.hpp); 0 if none.
   u32 doubt = 0;
-  /// The directory replaces one that may have voted in terms up to this one. 0: it replaces none.
+  /// This directory replaces a lost one that may have voted up to this term; 0 if not a
+  /// replacement.
   Term lost_votes;
-  LogIndex as_of;  // of the last entry that has replaced or changed members
-  /// By member, ascending; 0: not known yet. With `founders`, only this directory's id.
+  LogIndex as_of;  // index of the last membership change or directory replacement
+  /// Directory ids in member order; 0 if unknown. Only this node's id if `founders` is set.
   std::vector<u64> ids;
 
-  // Versions before format 2 cannot read a file in which one of the rest is set.
-  /// The members at index 0, if the node joins or the members have changed.
+  // Releases before format version 2 cannot read a file in which any field below is set.
+  /// The initial members. Set only if this node joined later or the membership has changed.
   std::vector<NodeId> founders{};
-  /// The members as of that entry, ascending; empty: they have never changed.
+  /// The members at index `as_of`, ascending. Empty if the membership has never changed.
   std::vector<KnownDirectory> members{};
-  Term as_of_term{};  // only with `members`
-  /// The last entry of the backup from which the cluster was restored. Configurations up to there
-  /// are void.
+  Term as_of_term{};  // term of entry `as_of`; set only with `members`
+  /// The last index of the backup that the cluster was restored from. Configuration entries up to
+  /// this index are ignored.
   LogIndex restored{};
-  Duration promise{};  // the longest time for which the node may have promised not to vote
+  Duration promise{};  // longest leader lease (promise not to vote) this node may have granted
   SNOWFLK_STATE(generation, identity, begun, early, reused, differs, doubt, lost_votes, as_of, ids,
                 founders, members, as_of_term, restored, promise);
   friend bool operator==(const DirectoryIds&, const DirectoryIds&) = default;
@@ -98,40 +101,40 @@ struct DirectoryIds {
 
 /// REQUIRES: file.size() == kIdsFileBytes; 1 to kIdsMax ids.
 void encode_ids(const DirectoryIds& ids, MutableBytes file);
-/// The newest valid generation. `files`: the contents of both files, one after the other; any bytes
-/// are allowed.
+/// Returns the newest valid generation. `files` is the untrusted contents of both files,
+/// concatenated.
 std::optional<DirectoryIds> decode_ids(Bytes files);
 
-/// The id of the directory that holds `ids`; 0 if they do not fit `founders`, the members that its
-/// manifest names.
+/// Returns this directory's own id, or 0 if `ids` does not match `founders`, the initial members
+/// listed in the manifest.
 u64 own_id(const DirectoryIds& ids, const std::vector<NodeId>& founders);
 
-/// The id of a new directory. It is not 0, and an i64 holds it.
+/// Generates the id of a new directory. It is nonzero and fits in an i64.
 u64 directory_id(u64 entropy);
-/// The same for a restored directory. The id contains bits of `backup`, a hash of the log.
+/// Generates the id of a restored directory. It embeds bits of `backup`, a hash of the log.
 u64 restored_id(u64 entropy, u64 backup);
-/// Whether both are ids of restored directories, and show different hashes.
+/// Whether the two ids belong to directories that were restored from different backups.
 bool are_of_different_backups(u64 one, u64 other);
 
-/// The ids of a cluster that has begun, for simulated clusters: that of a member follows from its
-/// number.
+/// For the simulator: returns the ids of an already bootstrapped cluster, derived from the node
+/// ids.
 DirectoryIds agreed_ids(Identity self, const std::vector<NodeId>& members);
 
-/// Writes one generation at a time. Owns its bytes meanwhile.
+/// Writes the ids files, one generation at a time. Owns the buffer of the write in flight.
 class IdsWriter {
  public:
-  /// `files`: those of the directory. `contents`: as for decode_ids.
+  /// `files` is the directory listing; `contents` is as for decode_ids().
   void open(std::span<const FoundFile> files, Bytes contents);
-  /// Whether the ids that open() has found are durable in both files. The first call writes them
-  /// again: perhaps only one file holds them, or only a cache.
+  /// Returns true once the ids found by open() are durable in both files. The first call rewrites
+  /// them, because they may be in only one file or only in the page cache.
   bool confirm(Output out);
 
   [[nodiscard]] bool busy() const { return last_operation_ != 0; }
   /// Writes `ids` into both files. REQUIRES: confirm() has returned true; !busy().
   void write(const DirectoryIds& ids, Output out);
-  /// The background lane is done up to `up_to`. True if that has made the ids of write() durable.
+  /// Handles background disk completions through `up_to`. Returns true if write() is now durable.
   bool on_done(u64 up_to, Output out);
-  /// Whether operation `sequence` of the background lane was issued here.
+  /// Whether this object issued the background disk operation `sequence`.
   [[nodiscard]] bool owns(u64 sequence) const {
     return busy() && first_operation_ <= sequence && sequence <= last_operation_;
   }
@@ -140,10 +143,10 @@ class IdsWriter {
   void write_both(Output out);
 
   std::vector<std::byte> bytes_;
-  bool unconfirmed_ = false;  // bytes_ were only read
-  u64 source_ = 0;            // the file that they were read from; it is written last
-  unsigned whole_ = 0;        // the files that exist with their size, as bits
-  unsigned faulty_ = 0;       // those that open() found damaged, short or missing
+  bool unconfirmed_ = false;  // `bytes_` was read at startup and is not known to be durable
+  u64 source_ = 0;            // the file that `bytes_` came from; it is overwritten last
+  unsigned whole_ = 0;        // bitmask of the files that exist with the right size
+  unsigned faulty_ = 0;       // bitmask of the files found corrupt, short or missing
   u64 first_operation_ = 0;
   u64 last_operation_ = 0;  // 0: nothing is being written
   SNOWFLK_STATE(bytes_, unconfirmed_, source_, whole_, faulty_, first_operation_, last_operation_);

@@ -1,5 +1,5 @@
-// The place of each entry on disk, and its leader's time stamp: 24 bytes per entry. Compacted
-// entries have none.
+// In-memory index of the log: the disk location and timestamp of each entry that has not been
+// compacted, at 24 bytes per entry.
 #pragma once
 
 #include <vector>
@@ -11,7 +11,7 @@
 
 namespace snowflk::bitcask {
 
-/// The place of an entry's payload, its size and checksum, and its leader's stamp.
+/// The location, size and checksum of an entry's payload, and the leader's timestamp.
 struct EntryPlace {
   u64 packed = 0;  // segment and offset; kNoPlace: not yet written
   u32 size = 0;
@@ -23,7 +23,7 @@ struct EntryPlace {
   [[nodiscard]] bool written() const { return packed != kNoPlace; }
   [[nodiscard]] u64 segment() const { return packed >> kOffsetBits; }
   [[nodiscard]] u64 offset() const { return (packed & ((1ULL << kOffsetBits) - 1)) * kRecordAlign; }
-  /// REQUIRES: the ranges of RecordLocation.
+  /// REQUIRES: `segment` and `offset` are in the ranges that `RecordLocation` allows.
   static u64 pack(u64 segment, u64 offset) {
     SNOWFLK_ASSERT(segment < (1ULL << kSegmentBits));
     SNOWFLK_ASSERT(offset % kRecordAlign == 0);
@@ -47,7 +47,7 @@ class EntryTable {
   void append(u32 size, u32 crc, WallTime time) {
     places_.push_back({.packed = EntryPlace::kNoPlace, .size = size, .crc = crc, .time = time});
   }
-  /// Entries from `from` on are gone. REQUIRES: from > floor().
+  /// Removes the entries at and after `from`. REQUIRES: from > floor().
   void truncate(LogIndex from) {
     SNOWFLK_ASSERT(from > floor_);
     if (from <= last_index()) places_.resize(from - floor_ - 1);

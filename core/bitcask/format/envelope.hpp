@@ -23,8 +23,8 @@ inline constexpr u64 kEnvelopeBytes = 16;
 /// Writes the prefix of a structure of `bytes.size()` bytes, prefix included, whose fields are
 /// already in place. REQUIRES: bytes.size() >= kEnvelopeBytes.
 void seal_envelope(u32 magic, MutableBytes bytes, u16 version = kFormatVersion);
-/// The structure at the start of `bytes`, prefix included, if its checksum is right and its version
-/// at most `newest`.
+/// Returns the structure at the start of `bytes`, including the prefix. Fails if it is blank or
+/// corrupt, or if its version exceeds `newest`.
 std::expected<Bytes, HeaderFault> open_envelope(u32 magic, Bytes bytes,
                                                 u16 newest = kFormatVersion);
 /// The version of a structure that open_envelope() has returned.

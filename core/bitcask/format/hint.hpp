@@ -1,26 +1,26 @@
-// A hint: where the values of keys are, as the state machine left them.
+// Format of a hint file, which maps keys to the locations of their values.
 //
-// A snapshot has several. Each says what has changed since the one before, and the last one also
-// has the rest of the state. So a start reads them in their order, and needs no record of the log
+// A snapshot is a chain of hint files. Each holds the changes since the previous one, and the last
+// also holds the state other than keys. Recovery loads them in order, and need not replay the log
 // before the snapshot.
 //
 //   hint  = chunk+ zeros
 //   chunk = crc u32 | bytes u32 | kind u32 | more u32 | content[bytes]
-//           crc: CRC32C of the rest of the chunk, from the low half of mix64(number of the file)
-//           more: 1 if another chunk follows, so that a lost end of the file shows. Releases
+//           crc: CRC32C of the rest of the chunk, seeded with the low half of mix64(file number)
+//           more: 1 if another chunk follows, so that a truncated file is detected. Releases
 //           before 0.3 write 0 and ignore it.
 //   kind  = 1 rows: row* | 2 state: a snapshot_state (core/node/snapshot/snapshot_state.hpp)
-//         | 3 deadlines: row*, with the deadline in milliseconds as the place; 0: the key has none
+//         | 3 deadlines: row*, with the key's expiry time in ms as `place`; 0: no expiry
 //   row   = place u64 (2^64 - 1: the key was deleted) | key_bytes u32 | key
 //   place = file[28 bits] offset / 8 [27 bits] length[8 bits]      the highest bit is 0
 //           file: the number of a segment, or 2^27 + the number of a merged file
 //   length = exponent[4 bits] mantissa[4 bits]
 //           The record has at most (16 + mantissa) << exponent units of 8 bytes.
 //
-// From version 2 of the metadata on, a record below 128 bytes has the exponent 15 and its number of
-// units as the mantissa, and the place 1 marks a key whose value is damaged.
+// From metadata format version 2, a record below 128 bytes has exponent 15 and its size in 8-byte
+// units as the mantissa, and place 1 marks a key whose value was lost to corruption.
 //
-// The checksum of a chunk starts from the file's number, so a chunk of another file is refused.
+// Chunk checksums are seeded with the file number, so a chunk from another file is rejected.
 #pragma once
 
 #include <expected>
@@ -37,8 +37,8 @@ namespace snowflk::bitcask {
 
 enum class ChunkKind : u8 { rows = 1, state = 2, deadlines = 3 };
 inline constexpr u64 kChunkHeadBytes = 16;
-inline constexpr u64 kHintRowBytes = 12;  // and the key
-/// A chunk with rows is closed once it has as many bytes.
+inline constexpr u64 kHintRowBytes = 12;  // excluding the key
+/// A chunk of rows is closed when it reaches this size.
 inline constexpr u64 kChunkBytes = 64ULL << 10;
 
 /// Appends chunks to a buffer.
@@ -50,11 +50,11 @@ class HintEncoder {
   void row(Bytes key, u64 place, std::vector<std::byte>& out, ChunkKind kind = ChunkKind::rows);
   /// Closes the open chunk, so that `out` can be written. More chunks must follow.
   void flush(std::vector<std::byte>& out);
-  /// Each of these two ends the hint.
+  /// Call exactly one of these last: state() to end the file with a state chunk, or else finish().
   void state(Bytes state, std::vector<std::byte>& out);
   void finish(std::vector<std::byte>& out);
 
-  /// The place of a key that was deleted.
+  /// Tombstone: the location stored for a deleted key.
   static constexpr u64 kErased = UINT64_MAX;
 
  private:
@@ -62,7 +62,7 @@ class HintEncoder {
   void close(bool more, std::vector<std::byte>& out);
 
   u64 file_ = 0;
-  std::size_t begun_at_ = SIZE_MAX;  // of the open chunk; SIZE_MAX: none
+  std::size_t begun_at_ = SIZE_MAX;  // buffer offset of the open chunk; SIZE_MAX if none
   ChunkKind kind_ = ChunkKind::rows;
   SNOWFLK_STATE(file_, begun_at_, kind_);
 };
@@ -72,8 +72,8 @@ class HintDecoder {
  public:
   explicit HintDecoder(u64 file = 0) : file_(file) {}
 
-  /// Takes the next bytes of the file. Calls row(key, place), state(bytes) and
-  /// deadline(key, milliseconds) for what they complete. False: they are damaged.
+  /// Consumes the next bytes of the file. For each completed chunk, calls row(key, location),
+  /// state(bytes) or deadline(key, expiry in ms). Returns false on corruption.
   template <class Row, class State, class Deadline>
   bool feed(Bytes bytes, Row&& row, State&& state, Deadline&& deadline) {
     waiting_.insert(waiting_.end(), bytes.begin(), bytes.end());
@@ -95,11 +95,11 @@ class HintDecoder {
   bool feed(Bytes bytes, Row&& row, State&& state) {
     return feed(bytes, row, state, [](Bytes, u64) {});
   }
-  /// The same for a reader that needs no content. `ends`: the file ends with these bytes.
+  /// Like feed(), but only verifies the bytes. Set `ends` if they are the last of the file.
   bool check(Bytes bytes, bool ends) {
     return !bytes.empty() && feed(bytes, [](Bytes, u64) {}, [](Bytes) {}) && (!ends || at_end());
   }
-  /// Whether the bytes so far were a whole hint. A lost write leaves zeros in place of chunks.
+  /// Whether the bytes so far form a complete file. Detects a lost final write, which leaves zeros.
   [[nodiscard]] bool at_end() const { return may_end_ && all_zero(waiting_); }
 
  private:
@@ -108,7 +108,7 @@ class HintDecoder {
     bool more;
     Bytes content;
   };
-  /// Nothing: more bytes are needed, or only zeros are left. An error: they are damaged.
+  /// Returns nullopt if more bytes are needed or only zeros remain, and an error on corruption.
   [[nodiscard]] std::optional<std::expected<Chunk, bool>> next_chunk(Bytes bytes) const;
 
   template <class Row>

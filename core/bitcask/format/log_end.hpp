@@ -45,7 +45,7 @@ struct LogEndRecord {
 /// REQUIRES: slot.size() == kLogEndSlotBytes.
 void encode_log_end(const LogEndRecord& record, MutableBytes slot);
 
-/// The records of a file. A slot that proves nothing is empty.
+/// The decoded slots of LOG_END. A slot is nullopt if it holds no usable record.
 struct LogEndSlots {
   std::array<std::optional<LogEndRecord>, kLogEndSlots> slots;
 

@@ -20,15 +20,15 @@ constexpr u16 kManifestFormat = 1;
 // | keys 4 | mean key bytes 4 | members 4 | reserved 4
 constexpr u64 kManifestFieldBytes = 72;
 static_assert(kEnvelopeBytes + 2 * 8 + 2 * 4 + 3 * 8 + 2 * 4 == kManifestFieldBytes);
-// A member is an id of 4 bytes; all of them are padded to 8.
+// Member ids take 4 bytes each, and the array is padded to a multiple of 8.
 constexpr u64 members_bytes(u64 count) { return align_up(count * sizeof(u32), 8); }
 // segment 8 | incarnation 8 | base index 8 | flags 4 | reserved 4
 constexpr u64 kRowBytes = 32;
 static_assert(3 * 8 + 2 * 4 == kRowBytes);
 constexpr u32 kDoomed = 1;
 constexpr u32 kCompacted = 2;
-// In version 1, after the segments: incarnation 8 | sequence 8 | chain 8 | last index 8 | witnessed
-// incarnation 8 | witnessed sequence 8
+// In version 1, after the segments: incarnation 8 | sequence 8 | chain 8 | last index 8 | last
+// durable batch (incarnation 8 | sequence 8)
 constexpr u64 kStartBytes = 48;
 // Then for each merged file, and for each hint: number 8 | bytes 8
 constexpr u64 kFileBytes = 16;
@@ -65,7 +65,7 @@ bool load_files(const std::byte*& at, u64 count, std::vector<ManifestFile>& file
   return true;
 }
 
-/// What version 1 has added. `at`: after the segments.
+/// Encodes the snapshot fields of version 1. `at` points just past the segment rows.
 void store_snapshot(const Manifest& manifest, std::byte* at) {
   store_le<u64>(at, manifest.start.incarnation.value);
   store_le<u64>(at + 8, manifest.start.sequence);

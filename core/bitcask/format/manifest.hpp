@@ -1,5 +1,6 @@
-// The manifest: which files count, and the last entry of the snapshot in them. Each change
-// writes a whole new one, under a new number. It takes effect once the metadata names it.
+// The manifest lists the live files of a data directory and the index of its snapshot. Each change
+// writes a complete new manifest under the next generation number. It takes effect when the
+// metadata (meta.hpp) points to it.
 //
 //   manifest = envelope "FMAN" |         version 1 if there is a snapshot, else 0
 //     16  generation u64
@@ -13,20 +14,20 @@
 //     60  key_bytes u32        their mean size in the keydir
 //     64  members u32          at most 64
 //     68  reserved u32         0
-//     72  member[members] u32  the founders, ascending; then zeros to a multiple of 8
+//     72  member[members] u32  the initial members, ascending; then zeros to a multiple of 8
 //         row[count]
 //         start file[merged] file[hints]      only in version 1
 //
 //   row =
 //      0  segment u64      ascending; 1 to 2^27 - 1; never used twice
-//      8  incarnation u64  never falling
+//      8  incarnation u64  never decreasing
 //     16  base_index u64   the last index of the log when the segment was made
-//     24  flags u32        1: doomed. Its content is void, and its file is being removed
-//                          2: compacted. Its entries have left the log; its records still count
+//     24  flags u32        1: obsolete. Its content is ignored, and its file is being removed
+//                          2: compacted. No longer in the log, but may hold live records
 //     28  reserved u32     0
 //
 //   start =                where the log begins
-//      0  incarnation u64  of the first batch that is left; 0: nothing has left the log
+//      0  incarnation u64  of the first uncompacted batch; 0: nothing was compacted
 //      8  sequence u64     of the batch before it
 //     16  chain u64        after the batch before it
 //     24  last_index u64   of the log before it; at most snapshot_index
@@ -49,15 +50,15 @@ namespace snowflk::bitcask {
 struct ManifestSegment {
   u64 segment = 0;
   Incarnation incarnation;
-  u64 base_index = 0;      // the log's last index when the segment was made
-  bool doomed = false;     // nothing in it counts; its removal may not be durable yet
-  bool compacted = false;  // its entries are no part of the log any more; its records still count
-  u64 bytes = 0;           // of the file. Not written: the directory tells it
+  u64 base_index = 0;      // last log index when the segment was created
+  bool doomed = false;     // obsolete; listed until its removal is durable
+  bool compacted = false;  // no longer in the log, but may still hold live records
+  u64 bytes = 0;           // file size; not stored, but taken from the directory listing
   SNOWFLK_STATE(segment, incarnation, base_index, doomed, compacted, bytes);
   friend bool operator==(const ManifestSegment&, const ManifestSegment&) = default;
 };
 
-/// A file that is neither log nor metadata.
+/// A hint file or a merged file.
 struct ManifestFile {
   u64 number = 0;
   u64 bytes = 0;
@@ -65,7 +66,7 @@ struct ManifestFile {
   friend bool operator==(const ManifestFile&, const ManifestFile&) = default;
 };
 
-/// A batch, by its identity. (0, 0): none.
+/// Identifies a batch across restarts. (0, 0) means none.
 struct BatchId {
   Incarnation incarnation{};
   u64 sequence = 0;
@@ -73,17 +74,17 @@ struct BatchId {
   friend constexpr auto operator<=>(const BatchId&, const BatchId&) = default;
 };
 
-/// What came before the first batch of the log that is left.
+/// The state of the log just before its first uncompacted batch. Recovery starts from here.
 struct LogStart {
-  Incarnation incarnation{};  // of that first batch; 0: nothing was compacted
-  u64 sequence = 0;           // of the batch before it; 0: it is the first of its incarnation
-  u64 chain = 0;              // after the batch before it
-  LogIndex last_index{};      // of the log before it
+  Incarnation incarnation{};  // incarnation of that batch; 0 if nothing was compacted
+  u64 sequence = 0;           // preceding batch; 0 if there is none in this incarnation
+  u64 chain = 0;              // hash chain value after the preceding batch
+  LogIndex last_index{};      // last log index before that batch
   SNOWFLK_STATE(incarnation, sequence, chain, last_index);
   friend bool operator==(const LogStart&, const LogStart&) = default;
 };
 
-/// The keys of a snapshot.
+/// The number and mean size of a snapshot's keys, used to presize the keydir at startup.
 struct KeyCount {
   u32 keys = 0;  // 0: none, or not known
   u32 mean_bytes = 0;
@@ -91,21 +92,20 @@ struct KeyCount {
 };
 
 struct Manifest {
-  /// A decoded manifest with more is refused.
+  /// decode_manifest() rejects a manifest with more members.
   static constexpr u64 kMembersMax = 64;
 
   u64 generation = 0;
   Identity identity;
-  /// The members of the cluster when the directory was made, ascending. With other members, a
-  /// majority might not overlap the earlier ones.
+  /// The initial members of the cluster, ascending. Checked at startup, because the quorums of a
+  /// different member set might not overlap earlier ones.
   std::vector<NodeId> members;
-  std::vector<ManifestSegment> segments;  // ascending by segment; incarnations never fall
+  std::vector<ManifestSegment> segments;  // ascending by segment number and incarnation
 
-  /// The state after this entry is in the hints and in the records that they name; 0: there is no
-  /// snapshot.
+  /// The last log index included in the snapshot; 0 if there is no snapshot.
   LogIndex snapshot{};
   LogStart start{};
-  BatchId witnessed{};  // durable when the snapshot was listed, as all batches before it
+  BatchId witnessed{};                 // last durable batch when the snapshot was recorded
   std::vector<ManifestFile> merged{};  // ascending by number
   std::vector<ManifestFile> hints{};   // in the order in which they must be read
   KeyCount key_count{};
@@ -117,9 +117,9 @@ struct Manifest {
   }
 };
 
-/// Replaces `out` by the manifest's bytes.
+/// Encodes the manifest into `out`, replacing its contents.
 void encode_manifest(const Manifest& manifest, std::vector<std::byte>& out);
-/// Any bytes are allowed.
+/// Safe on arbitrary input.
 std::expected<Manifest, HeaderFault> decode_manifest(Bytes bytes);
 /// The checksum of a manifest's bytes, which the metadata stores.
 u32 manifest_crc(Bytes bytes);

@@ -1,11 +1,11 @@
-// A merged file: records that a merge has copied, one after the other.
+// Format of a merged file: the live records copied by a merge, back to back.
 //
-//   merged file = header record* zeros        the header has a block
+//   merged file = header record* zeros        the header takes one block
 //
 //   header = envelope "FMRG" | cluster u64 | number u64 | node u32
 //
-// The checksum of a record is masked with its place, as in a segment (record.hpp). A start does not
-// read the file: the hints name each record in it that counts.
+// As in a segment, each record's checksum is masked with its location (record.hpp). Recovery does
+// not read merged files, because the hint files locate every live record in them.
 #pragma once
 
 #include <expected>
@@ -20,13 +20,13 @@ inline constexpr u64 kMergedHeaderBytes = kBlockBytes;
 
 struct MergedHeader {
   Identity identity;
-  u64 number = 0;  // of the file
+  u64 number = 0;  // file number
   friend constexpr bool operator==(const MergedHeader&, const MergedHeader&) = default;
 };
 
 /// Appends kMergedHeaderBytes to `out`.
 void encode_merged_header(const MergedHeader& header, std::vector<std::byte>& out);
-/// Any bytes are allowed.
+/// Safe on arbitrary input.
 std::expected<MergedHeader, HeaderFault> decode_merged_header(Bytes bytes);
 
 }  // namespace snowflk::bitcask

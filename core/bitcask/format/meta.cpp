@@ -1,4 +1,4 @@
-// Encodes and decodes metadata slots, and chooses the slot that counts.
+// Encodes and decodes metadata slots, and selects the current one.
 #include "core/bitcask/format/meta.hpp"
 
 #include <algorithm>
@@ -15,7 +15,7 @@ constexpr u32 kMetaMagic = 0x54454d46;  // "FMET"
 constexpr u64 kMetaEncodedBytes = 72;
 constexpr u32 kHasIds = 1;
 static_assert(kEnvelopeBytes + 5 * 8 + 4 * 4 == kMetaEncodedBytes);
-static_assert(kMetaEncodedBytes <= kUnitBytes, "a slot's content is written all or not at all");
+static_assert(kMetaEncodedBytes <= kUnitBytes, "must fit in one sector to be written atomically");
 
 bool any_slot_is(const MetaSlots& slots, HeaderFault fault) {
   for (const auto& file : slots.slots) {
@@ -43,10 +43,9 @@ bool conflicting(const MetaSlots& slots, const Meta& best) {
   });
 }
 
-// The generation after `generation` would be in the other slot of both files. So if one file still
-// has the one before it there, no later one was ever durable. A file whose other slot was never
-// written proves the same if it holds the first generation. A file that is missing, was created
-// again, or has missed more than one generation, proves nothing.
+// Whether `file` proves that no later generation became durable. Generation g + 1 overwrites g - 1
+// in both files, so finding g - 1 is proof. So is a blank slot next to generation 1. A file that is
+// missing, was recreated or is more than one generation behind proves nothing.
 bool proves_newest(const MetaSlots& slots, u64 file, u64 generation) {
   const auto& later = slots.slots[file][(generation + 1) % 2];
   if (later) return later->generation + 1 == generation;

@@ -1,11 +1,11 @@
-// Metadata: the hard state and the name of the current manifest, in two equal files with two slots
-// each.
+// The metadata: Raft's hard state and a pointer to the current manifest. It is mirrored in two
+// files with two slots each.
 //
-// Generation g goes into the slot of its parity in both files, so g - 1 stays intact in the other
-// slot of both. One generation is in flight at a time. At start the highest valid one wins.
+// Generation g is written to slot g % 2 of both files, which leaves g - 1 intact in the other slot.
+// Only one generation is in flight at a time. Recovery uses the highest valid one.
 //
 //   meta.N = slot[2]                    8192 bytes
-//   slot   = envelope "FMET" |          version N - 3 once the log has begun minor N, else 0
+//   slot   = envelope "FMET" |          version N - 3 once protocol version N is active, else 0
 //     16  generation u64     1, 2, 3 …
 //     24  cluster u64
 //     32  term u64           currentTerm
@@ -33,20 +33,20 @@ inline constexpr u64 kMetaSlotBytes = kBlockBytes;
 inline constexpr u64 kMetaBytes = 2 * kMetaSlotBytes;
 inline constexpr u64 kMetaFiles = 2;
 
-/// The newest format of this program. Format 0 is that of directories whose log any version can
-/// read; later ones came with the versions that core/node/membership/versions.hpp tells apart.
+/// The newest metadata format version that this program supports. Any release can read format 0;
+/// each later format corresponds to a protocol version (core/node/membership/versions.hpp).
 inline constexpr u16 kMetaFormat = 3;
 
 struct Meta {
-  u64 generation = 0;  // 1, 2, 3 …
+  u64 generation = 0;  // incremented by each update, from 1
   Identity identity{};
   Term term{};
   NodeId vote{};
   Incarnation incarnation{};
   u64 manifest = 0;      // the generation of the current manifest
-  u32 manifest_crc = 0;  // of its bytes
-  bool has_ids = false;  // the directory was made with an id, or has got one (directory_ids.hpp)
-  u16 format = 0;        // programs that know only earlier ones refuse the directory
+  u32 manifest_crc = 0;  // CRC of that manifest
+  bool has_ids = false;  // the directory has an id (directory_ids.hpp)
+  u16 format = 0;        // format version; older programs reject the directory
   SNOWFLK_STATE(generation, identity, term, vote, incarnation, manifest, manifest_crc, has_ids,
                 format);
   friend constexpr bool operator==(const Meta&, const Meta&) = default;
@@ -58,36 +58,36 @@ struct Meta {
 
 /// REQUIRES: slot.size() == kMetaSlotBytes; meta.generation > 0.
 void encode_meta(const Meta& meta, MutableBytes slot);
-/// Any bytes are allowed. A valid slot in the place of the other parity counts as damaged.
-/// `newest`: the newest format that the reader knows.
+/// Decodes one slot from untrusted bytes. A generation that does not match the slot's `parity` is
+/// treated as corrupt. `newest` is the newest format version to accept.
 std::expected<Meta, HeaderFault> decode_meta(Bytes slot, u64 parity, u16 newest = kMetaFormat);
 
 /// The content of the two files: [file][slot].
 struct MetaSlots {
   std::array<std::array<std::expected<Meta, HeaderFault>, 2>, kMetaFiles> slots;
 };
-/// `bytes`: the content of the file, which may be short or empty.
+/// Decodes both slots of metadata file number `file`. `bytes` may be short or empty.
 void read_meta_file(Bytes bytes, u64 file, MetaSlots& out, u16 newest = kMetaFormat);
 
 struct MetaChoice {
   enum class Kind : u8 {
     found,
     blank,     // never written: all slots are zero or missing
-    damaged,   // something was written, nothing can be read
-    newer,     // a later version wrote it
+    damaged,   // some slot was written, but none is valid
+    newer,     // written by a newer release
     conflict,  // two valid slots of one generation differ
   };
   Kind kind = Kind::blank;
-  Meta meta;  // if found or conflict: the newest
-  /// No later generation can have been durable: in some file the slot where it would be is
-  /// readable, and holds the one before. Otherwise the term and vote of a later generation may be
-  /// lost.
+  Meta meta;  // the newest generation, if `kind` is found or conflict
+  /// True if no later generation can have become durable, because in at least one file the slot
+  /// that it would occupy still holds the previous generation. If false, a later term and vote may
+  /// have been lost.
   bool proven = false;
 };
 MetaChoice choose_meta(const MetaSlots& slots);
 
-/// Whether `file` would be enough if the other one were lost. A crash may have left it one
-/// generation behind `newest`.
+/// Whether `file` alone would suffice if its mirror were lost. It may be one generation behind
+/// `newest`, as after a crash.
 bool is_sound(const MetaSlots& slots, u64 file, u64 newest);
 
 }  // namespace snowflk::bitcask

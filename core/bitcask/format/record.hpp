@@ -1,5 +1,5 @@
-// A record: one key with one value, in an entry's payload or among a batch's derived records. Also
-// the location of a record.
+// Format and location of a record: one key-value pair, stored in an entry's payload or among the
+// derived records of a batch.
 //
 //   record  = crc u32 | key_bytes u32 | value_bytes u32 | flags u32 (0) | key | value | zeros to 8
 //             crc: CRC32C of the rest of the record, xor mask
@@ -7,8 +7,8 @@
 //
 // The checksum covers everything after it, so a single value can be read and checked alone.
 //
-// In a segment's file the checksum is masked with the record's place. A misdirected read or write
-// of the disk would otherwise show a valid record, perhaps an older one of the same key.
+// On disk, the checksum is masked with the record's location. Otherwise a misdirected read or write
+// could yield a valid-looking record, such as an older value of the same key.
 #pragma once
 
 #include <expected>
@@ -37,14 +37,14 @@ inline constexpr u32 kRecordAlign = 8;
 /// Appends the record to `out`. REQUIRES: out.size() is a multiple of kRecordAlign.
 void encode_record(Bytes key, Bytes value, std::vector<std::byte>& out);
 
-/// Borrowed from the bytes that were decoded.
+/// A decoded record. It points into the input buffer.
 struct RecordView {
   Bytes key;
   Bytes value;
-  u32 bytes = 0;  // what the record takes, padding included
+  u32 bytes = 0;  // encoded size including padding
 };
 
-/// The record at the start of `bytes`, unless it ends after them. Its checksum is not checked.
+/// Parses the record at the start of `bytes` without verifying its checksum; nullopt if truncated.
 inline std::optional<RecordView> peek_record(Bytes bytes) {
   if (bytes.size() < kRecordHeaderBytes) return std::nullopt;
   const u32 key_bytes = load_le<u32>(bytes.data() + 4);
@@ -56,19 +56,19 @@ inline std::optional<RecordView> peek_record(Bytes bytes) {
                     .bytes = static_cast<u32>(size)};
 }
 
-/// The mask for the checksum of the record at `offset` of a segment's file, applied by exclusive
-/// or. Two places have the same mask with a probability of 2^-32.
+/// Returns the XOR mask for the checksum of the record at `offset` in `segment`. Two locations
+/// share a mask with probability 2^-32.
 [[nodiscard]] u32 place_mask(u64 segment, u64 offset);
 
-/// Masks, or unmasks, the checksums of consecutive records. `records` starts at `offset` of the
-/// segment's file. Any bytes are allowed: it stops where no record can be. A second call undoes the
-/// first.
+/// Masks the checksums of consecutive records; a second call unmasks them. `offset` is the file
+/// offset of `records`. Safe on arbitrary input: stops at the first record that overruns the
+/// buffer.
 void mask_records(MutableBytes records, u64 segment, u64 offset);
 
-/// An entry's payload begins with this many bytes that belong to its owner. Its records follow.
+/// Size of the header that precedes the records in an entry's payload. It is opaque to the store.
 inline constexpr u32 kPayloadPrefixBytes = 16;
 
-/// The first record of a payload, as peek_record() sees it. Any bytes are allowed.
+/// Applies peek_record() to the first record of a payload. Safe on arbitrary input.
 inline std::optional<RecordView> peek_first_record(Bytes payload) {
   if (payload.size() < kPayloadPrefixBytes) return std::nullopt;
   return peek_record(payload.subspan(kPayloadPrefixBytes));
@@ -79,12 +79,11 @@ void mask_payload(MutableBytes payload, u64 segment, u64 offset);
 
 SNOWFLK_ENUM(RecordFault, too_short, flags, checksum);
 
-/// Decodes the record at the start of `bytes`, which may be longer. Any bytes are allowed. `mask`:
-/// the place_mask of where they were read; 0 in memory and on the wire.
+/// Decodes and verifies the record at the start of the untrusted `bytes`. `mask` is the
+/// `place_mask` of the disk location, or 0 for a record in memory or on the wire.
 std::expected<RecordView, RecordFault> decode_record(Bytes bytes, u32 mask = 0);
 
-/// Where a record is stored. It packs into 63 bits, so that a slot of the keydir has room for a
-/// mark.
+/// Where a record is stored. It packs into 63 bits, leaving one flag bit in a keydir value.
 ///
 /// `length` is the number of bytes to read. It is packed into 8 bits: exactly below 128 bytes, and
 /// otherwise rounded up by at most a sixteenth. decode_record finds the record's exact end.
@@ -98,10 +97,11 @@ struct RecordLocation {
   static constexpr u32 kLengthMax = (31U << 15) * kRecordAlign;  // 7.75 MiB
   static RecordLocation of(u64 segment, u64 offset, u32 bytes);
 
-  /// Hints before format 2 give this length to every record of up to 128 bytes. of() never does.
+  /// Means "size unknown": hints before format version 2 use this length for every record of up to
+  /// 128 bytes. of() never produces it.
   static constexpr u32 kUnsizedLength = 128;
   [[nodiscard]] constexpr bool is_sized() const { return length != kUnsizedLength; }
-  /// Whether both name the same record, even if only one of them is sized.
+  /// Whether both locations refer to the same record, ignoring their lengths.
   [[nodiscard]] constexpr bool begins_with(const RecordLocation& other) const {
     return segment == other.segment && offset == other.offset;
   }
@@ -113,12 +113,12 @@ struct RecordLocation {
   friend constexpr auto operator<=>(const RecordLocation&, const RecordLocation&) = default;
 };
 
-/// The location of a key whose value was damaged, and is gone. No file has the number 0.
+/// Sentinel location for a key whose value was lost to corruption. No file has number 0.
 inline constexpr RecordLocation kDamageMark{.segment = 0, .offset = 0, .length = 136};
 
-/// The format of the metadata from which hints have the lengths of small records, and kDamageMark.
+/// The first metadata format version whose hints store small record lengths and `kDamageMark`.
 inline constexpr u16 kSizedFormat = 2;
-/// A packed location as earlier formats have it: that of a small record is not sized.
+/// Converts a packed location to the older hint format, which omits the length of small records.
 [[nodiscard]] u64 without_small_length(u64 packed);
 
 inline constexpr unsigned kSegmentBits = 28;
@@ -127,10 +127,10 @@ inline constexpr unsigned kLengthBits = 8;
 static_assert(kSegmentBits + kOffsetBits + kLengthBits == 63);
 static_assert((1ULL << kOffsetBits) * kRecordAlign == kSegmentBytesMax);
 
-/// Segments and merged files count from one counter. In a location, a merged file also has this
-/// bit.
+/// Set in `RecordLocation::segment` for a merged file. Segments and merged files share one sequence
+/// of file numbers.
 inline constexpr u64 kMergedBit = 1ULL << (kSegmentBits - 1);
-/// The file that has the records of this number.
+/// Returns the file that a `RecordLocation::segment` value refers to.
 [[nodiscard]] constexpr FileId data_file(u64 number) {
   const bool merged = (number & kMergedBit) != 0;
   return {.kind = merged ? FileKind::merged : FileKind::segment, .number = number & ~kMergedBit};

@@ -1,4 +1,4 @@
-// What recovery found in a directory, for the node.
+// The result of recovery, from which the node initialises Raft and its state machine.
 #pragma once
 
 #include <string_view>
@@ -14,7 +14,7 @@ namespace snowflk::bitcask {
 
 struct RecoveredEntry {
   Term term;
-  u32 size = 0;  // of payload
+  u32 size = 0;  // payload size
   u8 kind = 0;
   SNOWFLK_STATE(term, size, kind);
   friend bool operator==(const RecoveredEntry&, const RecoveredEntry&) = default;
@@ -31,18 +31,18 @@ struct Recovered {
   Term term;
   NodeId vote;
   Incarnation incarnation;
-  bool has_ids = false;                 // it was made by a version that knows directory_ids.hpp
-  LogIndex commit;                      // entries up to here were committed, and durable here
-  LogIndex floor;                       // entries up to here were compacted
-  std::vector<RecoveredEntry> entries;  // those after it
+  bool has_ids = false;                 // the directory has an id (directory_ids.hpp)
+  LogIndex commit;                      // last index known to be committed and locally durable
+  LogIndex floor;                       // last compacted index
+  std::vector<RecoveredEntry> entries;  // the entries after `floor`
   std::vector<DerivedDurable> derived;  // ascending by (index, sub), without duplicates
-  /// Merged files and hints that the manifest does not list, ascending. The node discards them, or
-  /// goes on with an install.
+  /// Merged and hint files that are not in the manifest, ascending. The node either discards them
+  /// or uses them to resume an interrupted snapshot install.
   std::vector<FoundFile> unlisted;
   SNOWFLK_STATE(term, vote, incarnation, has_ids, commit, floor, entries, derived, unlisted);
 };
 
-/// How bytes that were read differ from what was written.
+/// Why a read failed verification.
 SNOWFLK_ENUM(ReadFault, too_short, checksum);
 
 }  // namespace snowflk::bitcask

@@ -91,7 +91,7 @@ u32 segment_seed(const SegmentHeader& header) {
 SegmentHeader with_owner(const SegmentHeader& header, const Identity& owner) {
   SegmentHeader owned = header;
   owned.identity = owner;
-  // In each row, flipping the salt's bits of the low half flips the seed's bits of the high half.
+  // Each row pairs a set of salt bits (low half) with the seed bits that they flip (high half).
   std::array<u64, 32> rows{};
   const auto reduced = [&](u64 row) {
     for (const u64 other : rows) row = std::min(row, row ^ other);

@@ -1,4 +1,4 @@
-// A segment's header: the node that owns it, its number, its size, and the salt of its checksums.
+// Format of a segment header: the owning node, the segment's number and size, and a checksum salt.
 //
 // There are two equal copies, a block each. Both are durable before a manifest lists the segment.
 //
@@ -39,8 +39,8 @@ struct SegmentHeader {
   Identity identity;
   u64 segment = 0;  // never used twice in a directory
   Incarnation incarnation;
-  u64 bytes = 0;  // of the whole file
-  u64 salt = 0;   // unknown to clients, so that no value of theirs reads as a batch
+  u64 bytes = 0;  // file size
+  u64 salt = 0;   // secret, so that clients cannot forge a batch inside a value
   SNOWFLK_STATE(identity, segment, incarnation, bytes, salt);
   friend constexpr bool operator==(const SegmentHeader&, const SegmentHeader&) = default;
 };
@@ -54,19 +54,19 @@ SNOWFLK_ENUM(HeaderFault,
 
 /// REQUIRES: out.size() == kSegmentHeaderBytes.
 void encode_segment_header(const SegmentHeader& header, MutableBytes out);
-/// The valid one of the two copies. `copies`: how many are valid. Any bytes are allowed.
+/// A decoded segment header, and how many of its two copies are intact.
 struct DecodedSegmentHeader {
   SegmentHeader header;
   unsigned copies = 0;
 };
 std::expected<DecodedSegmentHeader, HeaderFault> decode_segment_header(Bytes bytes);
 
-/// The start value for the checksums of a segment's batches. It makes batches of other segments and
-/// directories invalid in this one.
+/// Returns the CRC seed for the segment's batches. It makes a batch from another segment or
+/// directory fail verification here.
 [[nodiscard]] u32 segment_seed(const SegmentHeader& header);
 
-/// The same segment for another owner. Its salt is chosen so that the seed stays, and with it every
-/// checksum of its batches.
+/// Returns the header reassigned to another node or cluster. The salt is adjusted to preserve the
+/// CRC seed, so the segment's batches need no rewriting.
 [[nodiscard]] SegmentHeader with_owner(const SegmentHeader& header, const Identity& owner);
 
 }  // namespace snowflk::bitcask

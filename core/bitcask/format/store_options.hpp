@@ -1,4 +1,3 @@
-// The options of a store.
 #pragma once
 
 #include <optional>
@@ -15,24 +14,24 @@ namespace snowflk::bitcask {
 struct StoreOptions {
   ClusterId cluster;
   NodeId node;
-  /// The members of the cluster, ascending. A directory that was made for other members is refused.
-  /// Empty: not known, as when a tool only inspects the directory.
+  /// The initial members, ascending. Opening fails if the directory was created for different ones.
+  /// Empty skips the check, as for inspection tools.
   std::vector<NodeId> members;
   /// A multiple of kBlockBytes in [kSegmentBytesMin, kSegmentBytesMax]. A batch that needs more
   /// gets a larger segment.
   u64 segment_bytes = 64ULL << 20;
-  /// The payload of a batch; <= segment_bytes / 4, <= kBatchBytesMax. A larger entry gets its own
-  /// batch.
+  /// Maximum payload per batch; at most `segment_bytes` / 4 and `kBatchBytesMax`. A larger entry
+  /// gets its own batch.
   u64 batch_bytes_max = 4ULL << 20;
-  u64 cache_bytes = 64ULL << 20;  // for the payloads of recent entries
+  u64 cache_bytes = 64ULL << 20;  // capacity of the cache of recent entries
   u64 entropy = 0;                // salts the checksums of this incarnation's segments
   bool bootstrap = false;         // an empty directory may be initialised
   bool has_ids = true;            // a new directory gets an id (directory_ids.hpp)
-  u16 meta_format = kMetaFormat;  // the newest that is understood (meta.hpp)
-  u64 first_number = 1;           // of new files; smaller numbers may have been in use
-  BatchId synced = {};            // Store::synced() of an earlier store of this process
+  u16 meta_format = kMetaFormat;  // newest format version to accept (meta.hpp)
+  u64 first_number = 1;           // lowest file number that is safe to allocate
+  BatchId synced = {};            // when reopening: the previous Store::synced()
   NodeBounds bounds = {};
-  bool segment_per_entry = false;  // With this, the log can be cut after any entry.
+  bool segment_per_entry = false;  // lets the log be compacted at any index
   /// The id of the directory, for the records of LOG_END (log_end.hpp). Without one, that file is
   /// neither read nor written.
   std::optional<u64> directory{};

@@ -12,7 +12,7 @@ bool DataDrop::go_on(std::span<const FoundFile> files, DiskRequests& disk) {
   }
   step_ = step_ == Step::waiting ? Step::renaming : Step::removing;
   for (const auto& [file, size] : files) {
-    // All manifests: the metadata may have named the next one a moment ago.
+    // Rename every manifest, because the metadata may just have switched to a newer one.
     if (step_ == Step::renaming && file.kind == FileKind::manifest && file != kDroppedManifest) {
       disk.issue(Lane::background, Rename{.from = file, .to = kDroppedManifest});
     }
@@ -20,7 +20,7 @@ bool DataDrop::go_on(std::span<const FoundFile> files, DiskRequests& disk) {
       disk.issue(Lane::background, Unlink{.file = file});
     }
   }
-  // Also if there was nothing to rename: a start may have found a name that is not durable.
+  // Sync even if nothing was renamed: a rename from before a restart may not be durable yet.
   disk.issue(Lane::background, SyncDirectory{});
   return false;
 }

@@ -1,9 +1,9 @@
-// Removes the log and the snapshot of a node, to make room for the snapshot of another. The
-// metadata stays, and with it the term and the vote.
+// Deletes a node's log and snapshot to free space for the leader's snapshot. The metadata, which
+// holds the term and vote, is kept.
 //
-// First the manifest gets the name kDroppedManifest. From then on a start refuses the directory,
-// whatever else it holds. The other files go when that name is durable. So after a crash the node
-// has all its data, or knows that it has dropped them.
+// The manifest is first renamed to `kDroppedManifest`, which makes recovery treat the directory as
+// damaged. The other files are deleted once the rename is durable. After a crash, the node
+// therefore either has all its data or knows that it dropped it.
 #pragma once
 
 #include <span>
@@ -13,18 +13,17 @@
 
 namespace snowflk::bitcask {
 
-/// No manifest has this generation.
+/// Marks a directory whose data was dropped. Real manifests start at generation 1.
 inline constexpr FileId kDroppedManifest{FileKind::manifest, 0};
 
-/// A copyable value.
 class DataDrop {
  public:
   void begin() { step_ = Step::waiting; }
   [[nodiscard]] bool active() const { return step_ != Step::idle; }
-  /// Whether the operations under way are its own. If one of them fails, the node must stop.
+  /// Whether this object issued the disk operations in flight. The node must stop if one fails.
   [[nodiscard]] bool owns_disk() const { return step_ > Step::waiting; }
-  /// Takes the next step. Returns whether all is done. REQUIRES: active(); no disk operation is
-  /// under way, and nothing else will issue one.
+  /// Starts the next phase. Returns true when finished. REQUIRES: active(); no disk operation is in
+  /// flight, and no other component will issue one.
   bool go_on(std::span<const FoundFile> files, DiskRequests& disk);
 
  private:

@@ -1,4 +1,4 @@
-// The names of the store's files: making and parsing them.
+// Formats and parses the store's file names.
 #include "core/bitcask/io/disk.hpp"
 
 #include <algorithm>
@@ -39,7 +39,7 @@ std::string hex16(u64 number) {
   return std::string(kHexDigits - digits.size(), '0') + digits;
 }
 
-/// `text` as a number in `base`, if all of it is one.
+/// Parses all of `text` as a number in `base`.
 std::optional<u64> whole_number(std::string_view text, int base) {
   u64 number = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number, base);
@@ -104,7 +104,7 @@ std::string file_name(FileId file) {
 
 std::optional<FileId> parse_file_name(std::string_view name) {
   const auto file = parse_any_spelling(name);
-  // Only the exact spelling counts: seg-1.log or meta.01 is somebody else's file.
+  // Accept only the canonical spelling: seg-1.log and meta.01 are foreign files.
   if (!file || file_name(*file) != name) return std::nullopt;
   const bool twice = file->kind == FileKind::meta || file->kind == FileKind::ids;
   if (twice && file->number > 1) return std::nullopt;

@@ -1,20 +1,21 @@
-// What the core asks of a node's disk, and what can go wrong: files, operations, reads, errors.
+// The sans-IO disk interface. The core emits operations and reads as values. The driver (simulator
+// or server) executes them and reports their completion.
 //
-// The core names a file by its kind and number. Drivers need its name as text; only file_name and
-// parse_file_name convert between the two.
+// The core identifies a file by kind and number. Only file_name() and parse_file_name() convert
+// between that and the name on disk.
 //
-//   directory = meta.0 meta.1                    metadata, twice
-//             | MANIFEST.<generation>            the metadata names the valid one
+//   directory = meta.0 meta.1                    metadata, mirrored
+//             | MANIFEST.<generation>            the metadata points to the current one
 //             | seg-<id, 16 hex digits>.log      the log
-//             | hint-<id>.idx                    snapshots: where the value of each key lies
+//             | hint-<id>.idx                    snapshots: the location of each key's value
 //             | keys-<id>.dat                    a copy of that hint
 //             | merged-<id>.dat                  records that were copied out of old segments
-//             | MANIFEST.new.<generation>        not renamed yet; removed at a start
-//             | MANIFEST.0                       the manifest of data that were dropped for room
+//             | MANIFEST.new.<generation>        not renamed yet; removed at startup
+//             | MANIFEST.0                       marks that the data was dropped to free space
 //             | ids.0 ids.1                      the ids of the members' directories
 //             | LOG_END                          a batch that is known to be durable
-//             | RESERVE.<bytes>                  so many zeros; empty while the disk is full
-//             | RESERVE.0                        made and removed to see whether there is room
+//             | RESERVE.<bytes>                  reserved space; empty while the disk is full
+//             | RESERVE.0                        created and removed to probe for free space
 #pragma once
 
 #include <expected>
@@ -36,10 +37,10 @@ enum class FileKind : u8 {
   segment = 2,
   manifest_new = 3,
   ids = 4,
-  merged = 5,     // records that a merge has copied
-  hint = 6,       // where the values of keys are
-  reserve = 7,    // keeps room on the disk
-  hint_copy = 8,  // has the number and the bytes of its hint
+  merged = 5,     // output of a merge
+  hint = 6,       // maps keys to value locations
+  reserve = 7,    // ballast, emptied when the disk is full
+  hint_copy = 8,  // mirror of the hint file with the same number
   log_end = 9,    // records how far the log is durable
 };
 SNOWFLK_NAMES(FileKind, meta, manifest, segment, manifest_new, ids, merged, hint, reserve,
@@ -55,7 +56,7 @@ struct FileId {
   friend constexpr auto operator<=>(FileId, FileId) = default;
 };
 
-/// Whether files of this kind count from one counter, whose numbers are never used twice.
+/// Whether files of this kind take their numbers from the shared, never reused sequence.
 constexpr bool is_numbered(FileKind kind) {
   return kind == FileKind::segment || kind == FileKind::merged || kind == FileKind::hint ||
          kind == FileKind::hint_copy;
@@ -63,7 +64,7 @@ constexpr bool is_numbered(FileKind kind) {
 
 /// The name of `file` in its directory.
 std::string file_name(FileId file);
-/// The file that `name` names. Nothing for a name that the store does not use.
+/// The inverse of file_name(). Returns nullopt for a name that the store does not use.
 std::optional<FileId> parse_file_name(std::string_view name);
 
 /// A file that the driver found at start, and its length in bytes.
@@ -76,8 +77,8 @@ struct FoundFile {
 /// Whether `file` is among `files`, with this size.
 bool has_file(std::span<const FoundFile> files, FileId file, u64 size);
 
-/// Each lane is a FIFO. Before an operation that must follow one of the other lane, the core waits
-/// for that one to complete.
+/// A lane is a FIFO queue of disk operations. Lanes are not ordered relative to each other, so the
+/// core enforces a dependency across lanes by waiting for the completion.
 enum class Lane : u8 { log = 0, background = 1 };
 inline constexpr unsigned kLaneCount = 2;
 SNOWFLK_NAMES(Lane, log, background);
@@ -90,7 +91,7 @@ struct Create {
   u64 size = 0;
   SNOWFLK_FIELDS(Create, file, size);
 };
-/// `bytes` stay valid and in place until the operation is done.
+/// `bytes` stays valid until the operation completes.
 struct Write {
   static constexpr std::string_view kName = "write";
   FileId file;
@@ -123,21 +124,21 @@ struct Unlink {
 
 using DiskAction = std::variant<Create, Write, Sync, SyncDirectory, Rename, Unlink>;
 
-/// `sequence` counts 1, 2, 3 … within its lane and incarnation.
+/// A queued disk operation. `sequence` numbers the operations of each lane from 1 after each start.
 struct DiskOp {
   Lane lane = Lane::log;
   u64 sequence = 0;
   DiskAction action;
 };
 
-/// Identifies a read. No other read of this incarnation has the same id.
+/// Identifies a read. Unique until the node restarts.
 struct DiskReadId {
   static constexpr bool kScalar = true;
   u64 value = 0;
   friend constexpr auto operator<=>(DiskReadId, DiskReadId) = default;
 };
 
-/// Reads do not wait in a lane. A read sees all writes that were done when it was issued.
+/// Reads bypass the write queues. A read sees all writes that had completed when it was issued.
 struct DiskRead {
   static constexpr std::string_view kName = "disk_read";
   DiskReadId id;
@@ -150,11 +151,11 @@ struct DiskRead {
 enum class DiskError : u8 { no_space = 1, io = 2 };
 SNOWFLK_NAMES(DiskError, no_space, io);
 
-/// The disk operations and reads of one step. The node clears them, and keeps their memory.
-/// Sequence numbers are assigned here, so that each lane has one counter.
+/// Collects the disk operations and reads of one step, and assigns their sequence numbers and ids.
+/// The node clears and reuses it.
 class DiskRequests {
  public:
-  /// Returns the operation's sequence in its lane.
+  /// Queues `action` and returns its sequence number within `lane`.
   u64 issue(Lane lane, const DiskAction& action) {
     u64& last = issued_[static_cast<unsigned>(lane)];
     last += 1;

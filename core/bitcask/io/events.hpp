@@ -12,7 +12,7 @@ namespace snowflk::bitcask {
 
 struct BatchWritten {
   static constexpr std::string_view kName = "batch_written";
-  u64 sequence = 0;  // of the batch, within the incarnation
+  u64 sequence = 0;  // batch number within the incarnation
   LogIndex first;
   u32 count = 0;
   SNOWFLK_FIELDS(BatchWritten, sequence, first, count);
@@ -28,14 +28,14 @@ struct SegmentOpened {
   u64 segment = 0;
   SNOWFLK_FIELDS(SegmentOpened, segment);
 };
-/// At recovery: a batch was ignored, because a crash cut it off before it was durable.
+/// Recovery discarded a torn batch, whose write was interrupted by a crash.
 struct TornTailDropped {
   static constexpr std::string_view kName = "torn_tail_dropped";
   u64 segment = 0;
   u64 offset = 0;
   SNOWFLK_FIELDS(TornTailDropped, segment, offset);
 };
-/// At recovery or at a read: durable bytes are no longer what was written.
+/// Recovery or a read detected corruption of durable data.
 struct RotFound {
   static constexpr std::string_view kName = "rot_found";
   u64 segment = 0;
@@ -46,7 +46,7 @@ struct NoSpace {
   static constexpr std::string_view kName = "no_space";
   static constexpr auto fields() { return field_list(); }
 };
-/// A file that exists twice was damaged, short or missing. It was written anew from its twin.
+/// One copy of a mirrored file was corrupt, short or missing, and was rewritten from the other.
 struct FileMended {
   static constexpr std::string_view kName = "file_mended";
   FileKind kind = FileKind::meta;

@@ -47,7 +47,7 @@ void FileWriter::on_done(u64 up_to, Output out) {
   if (step_ != FileStep::busy || up_to < waits_for_) return;
   step_ = next_;
   if (!oversized_) return;
-  out.disk.issue(Lane::background, Unlink{.file = file_});  // The disk may not hold both.
+  out.disk.issue(Lane::background, Unlink{.file = file_});  // Both sizes may not fit at once.
   create(file_, size_, out);
 }
 

@@ -1,7 +1,7 @@
-// Writes a new file from its start, a portion at a time, through the background lane.
+// Writes a new file sequentially, one chunk at a time, on the background disk queue.
 //
-// The file's name and its bytes are durable after sync(). Until a manifest lists the file, a start
-// removes it, unless the checkpoint of an install names it.
+// sync() makes both the data and the directory entry durable. Until the manifest lists the file, a
+// restart deletes it, unless the checkpoint of a snapshot install refers to it.
 #pragma once
 
 #include <vector>
@@ -15,51 +15,50 @@
 namespace snowflk::bitcask {
 
 SNOWFLK_ENUM(FileStep, closed,
-             busy,    // an operation is under way
-             open,    // the next portion can be written
-             synced,  // all is durable
-             full     // the disk had no room for the file
+             busy,    // an operation is in flight
+             open,    // ready for the next write
+             synced,  // the data and the file name are durable
+             full     // creation failed for lack of disk space
 );
 
-/// A copyable value.
 class FileWriter {
  public:
-  /// Creates the file with its whole size, if the disk has `headroom` bytes more. REQUIRES: step()
-  /// is not busy.
+  /// Creates and preallocates the file, provided that `headroom` bytes remain free. REQUIRES:
+  /// !busy().
   void create(FileId file, u64 bytes, Output out, u64 headroom = 0);
-  /// Writes `portion` after what was written before. Takes its bytes, and leaves it empty.
-  /// REQUIRES: step() is open; the portion fits.
+  /// Appends `portion`, taking its contents and leaving it empty. REQUIRES: step() is open; the
+  /// bytes fit in the preallocated size.
   void write(std::vector<std::byte>& portion, Output out);
   /// REQUIRES: step() is open.
   void sync(Output out);
-  /// Gives the file another name, durably. REQUIRES: step() is synced.
+  /// Renames the file and syncs the directory. REQUIRES: step() is synced.
   void rename(FileId to, Output out);
-  /// Forgets the file. REQUIRES: step() is not busy.
+  /// Detaches from the file without deleting it. REQUIRES: !busy().
   void close() { step_ = FileStep::closed; }
 
   [[nodiscard]] FileStep step() const { return step_; }
   [[nodiscard]] bool busy() const { return step_ == FileStep::busy; }
   [[nodiscard]] FileId file() const { return file_; }
   [[nodiscard]] u64 size() const { return size_; }
-  /// Where the next portion begins.
+  /// The file offset of the next write.
   [[nodiscard]] u64 position() const { return position_; }
 
-  /// The background lane is done up to `up_to`.
+  /// Handles the completion of background disk operations through sequence number `up_to`.
   void on_done(u64 up_to, Output out);
-  /// Returns true if the disk had no room for the file. False: the operation belongs to another
-  /// part, or its failure ends the incarnation.
+  /// Handles a failed disk operation. Returns true if it was this file's creation on a full disk.
+  /// Any other failure belongs to another component or is fatal.
   bool on_refused(u64 sequence, DiskError error);
 
  private:
   FileStep step_ = FileStep::closed;
-  FileStep next_ = FileStep::closed;  // busy: what follows
+  FileStep next_ = FileStep::closed;  // the state after the operation in flight
   FileId file_;
   u64 size_ = 0;
   u64 position_ = 0;
-  u64 created_by_ = 0;  // the operation
+  u64 created_by_ = 0;  // sequence number of the Create
   u64 waits_for_ = 0;
-  bool oversized_ = false;        // it was created with the headroom
-  std::vector<std::byte> bytes_;  // of the portion that is written
+  bool oversized_ = false;        // created with extra headroom; must be recreated
+  std::vector<std::byte> bytes_;  // buffer of the write in flight
   SNOWFLK_STATE(step_, next_, file_, size_, position_, created_by_, waits_for_, oversized_, bytes_);
 };
 

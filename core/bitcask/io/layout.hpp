@@ -1,4 +1,4 @@
-// Sizes on disk, and little-endian numbers. docs/build-on/FORMAT.md describes the format.
+// On-disk size constants and little-endian helpers. See docs/build-on/FORMAT.md for the format.
 #pragma once
 
 #include <algorithm>
@@ -10,11 +10,11 @@
 
 namespace snowflk::bitcask {
 
-/// The version of each kind of file that has none of its own. Files of a newer version are refused.
+/// Format version of the file kinds that do not define their own. Newer files are rejected.
 inline constexpr u16 kFormatVersion = 0;
 
-/// The unit that a device writes as a whole: after a crash, each unit of an unsynced write is old
-/// or new.
+/// The sector size. Sector writes are assumed atomic: after a crash, each sector of an unsynced
+/// write holds either its old or its new contents.
 inline constexpr u64 kUnitBytes = 512;
 /// Batches start on block boundaries, so a block that holds acknowledged bytes is never written
 /// again.
@@ -27,14 +27,14 @@ inline constexpr u64 kSegmentBytesMin = 64ULL << 10;
 inline constexpr u64 kSegmentBytesMax = 1ULL << 30;
 /// The largest payload of a batch, and so of an entry.
 inline constexpr u64 kBatchBytesMax = 4ULL << 20;
-/// The most that recovery reads at once.
+/// The maximum size of one read when scanning a file.
 inline constexpr u32 kReadBytesMax = 1U << 20;
 
 static_assert(kBlockBytes % kUnitBytes == 0);
 static_assert(kSegmentBytesMin >= kSegmentHeaderBytes + 4 * kBlockBytes);
 
-/// The largest index, term, or other counter. Decoders refuse larger numbers, even with a valid
-/// checksum: no counter gets there, and adding to them could overflow.
+/// Upper limit for indexes, terms and other counters. Decoders reject larger values even if the
+/// checksum is valid, so that later arithmetic cannot overflow.
 inline constexpr u64 kCountMax = 1ULL << 62;
 [[nodiscard]] constexpr bool countable(std::initializer_list<u64> counts) {
   return std::ranges::all_of(counts, [](u64 count) { return count <= kCountMax; });

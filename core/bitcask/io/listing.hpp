@@ -1,7 +1,7 @@
-// The files of a directory, as the finished operations have left them.
+// An in-memory directory listing, updated as disk operations complete.
 //
-// The driver lists the directory once, at the start. With this, a node can open it again without
-// the driver: after it has installed a snapshot, and after a repair.
+// The driver lists the directory only once, at startup. This copy lets the node reopen its store by
+// itself after a snapshot install or a repair.
 #pragma once
 
 #include <array>
@@ -13,7 +13,6 @@
 
 namespace snowflk::bitcask {
 
-/// A copyable value.
 class Listing {
  public:
   void open(std::span<const FoundFile> files);
@@ -22,21 +21,21 @@ class Listing {
   void on_done(Lane lane, u64 up_to);
   void on_refused(Lane lane, u64 sequence);
 
-  /// Whether all operations of `disk` have ended.
+  /// Whether every operation issued through `disk` has completed or failed.
   [[nodiscard]] bool is_settled(const DiskRequests& disk) const {
     return ended_[0] == disk.issued(Lane::log) && ended_[1] == disk.issued(Lane::background);
   }
   [[nodiscard]] std::span<const FoundFile> files() const { return files_; }
-  /// The size of all files except the reserve's probe, which exists only for a moment.
+  /// The total size of all files, excluding the short-lived free-space probe.
   [[nodiscard]] u64 bytes() const { return bytes_; }
 
  private:
-  /// Only the background lane changes names.
+  /// A pending create, rename or unlink. These are issued only on the background queue.
   struct Change {
     u64 sequence = 0;
     std::optional<FileId> removed{};
     std::optional<FileId> added{};
-    u64 size = 0;  // of a new file; a renamed one keeps its own
+    u64 size = 0;  // set only for a create
     SNOWFLK_STATE(sequence, removed, added, size);
   };
   void add(const FoundFile& found);
@@ -45,7 +44,7 @@ class Listing {
 
   std::vector<FoundFile> files_;
   u64 bytes_ = 0;
-  Ring<Change> changes_;  // under way
+  Ring<Change> changes_;  // in flight
   std::array<u64, kLaneCount> ended_{};
   SNOWFLK_STATE(files_, bytes_, changes_, ended_);
 };

@@ -13,7 +13,7 @@ struct Output {
   std::vector<Event>& events;
 };
 
-/// Reports that the files of `kind` whose numbers are among the bits of `files` were mended.
+/// Emits a `FileMended` event for each file of `kind` whose bit is set in `files`.
 inline void report_mended(FileKind kind, unsigned files, Output out) {
   for (u64 number = 0; files >> number != 0; ++number) {
     if ((files >> number & 1U) != 0) out.events.emplace_back(FileMended{kind, number});

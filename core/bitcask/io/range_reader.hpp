@@ -8,16 +8,15 @@
 
 namespace snowflk::bitcask {
 
-/// A copyable value.
 class RangeReader {
  public:
-  /// Gives up an earlier range. REQUIRES: length > 0.
+  /// Starts reading, and abandons any earlier range. REQUIRES: length > 0.
   void begin(FileId file, u64 offset, u64 length, Output out);
-  /// False: the read belongs to another part.
+  /// Returns false if this object did not issue the read.
   bool on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, Output out);
 
   [[nodiscard]] bool busy() const { return left_ != 0; }
-  /// Fewer than asked for, if the file ends before or cannot be read. REQUIRES: !busy().
+  /// The result. It is short after end of file or repeated read errors. REQUIRES: !busy().
   [[nodiscard]] Bytes bytes() const { return bytes_; }
 
  private:

@@ -54,7 +54,7 @@ bool Reserve::release(Output out) {
   return true;
 }
 
-/// Returns the operation that is refused if there is less room.
+/// Probes for `bytes` of free space. Returns the sequence number of the operation that would fail.
 u64 Reserve::try_room(u64 bytes, Output out) {
   const u64 created_by = issue(Create{.file = kProbe, .size = bytes}, out);
   issue(Unlink{.file = kProbe}, out);
@@ -101,7 +101,7 @@ void Reserve::on_done(u64 up_to, Output out) {
     bytes_ = tried_;
     unverified_ = false;
     step_ = Step::idle;
-    if (std::exchange(released_, false)) wait(Instant{0});  // There may be room for a larger one.
+    if (std::exchange(released_, false)) wait(Instant{0});  // A larger reserve may fit now.
   }
 }
 

@@ -1,11 +1,11 @@
-// Keeps room on the disk for the time when it is full: for deletions, snapshots and merges.
+// Reserves disk space so that deletes, snapshots and merges can proceed when the disk is full.
 //
-// The room is an unused file, RESERVE.<its size>. When the disk refuses another file, this one is
-// emptied, and the disk counts as full. It stays full until the file and a quarter more fit again.
-// The empty file keeps its name, so a node that restarts knows how much to reserve. A short file
-// does not prove that the disk is full, though: a power cut can lose the length of a new file.
+// The reserve is a ballast file, RESERVE.<size>. When creating another file fails for lack of
+// space, the ballast is truncated, and the disk is considered full until 1.25 times its size is
+// free again. The empty file keeps its name, so a restarted node knows how much to reserve. A short
+// file does not prove that the disk is full, though: a power failure can lose a new file's length.
 //
-// The core cannot ask how much room there is. It creates RESERVE.0 to find out, and removes it.
+// The core cannot query free space, so it probes by creating and removing RESERVE.0.
 #pragma once
 
 #include <span>
@@ -15,7 +15,6 @@
 
 namespace snowflk::bitcask {
 
-/// A copyable value.
 class Reserve {
  public:
   static constexpr FileId kProbe{FileKind::reserve, 0};
@@ -27,12 +26,13 @@ class Reserve {
   /// The size of the reserve; 0: there is none yet.
   [[nodiscard]] u64 bytes() const { return bytes_; }
   [[nodiscard]] bool is_released() const { return released_; }
-  /// Whether the file was short at startup, and the disk has neither refused nor restored it since.
+  /// Whether the file was short at startup, and it is not yet known whether the disk is really
+  /// full.
   [[nodiscard]] bool is_unverified() const { return unverified_; }
-  /// Empties the reserve, so that later operations can use its room. False: there is none to empty.
+  /// Truncates the reserve to free its space. Returns false if there is nothing to release.
   bool release(Output out);
-  /// Creates or grows the reserve, if a try is due. Returns whether a released reserve has just
-  /// failed to fit.
+  /// Creates or grows the reserve if an attempt is due. Returns true if an attempt to restore a
+  /// released reserve has just failed.
   bool go_on(Instant now, Output out);
   [[nodiscard]] Instant deadline() const { return step_ == Step::waiting ? retry_at_ : kNever; }
 
@@ -40,18 +40,19 @@ class Reserve {
   /// `wanted`, and again whenever `used`, the directory's bytes, has changed by the size of the
   /// reserve.
   void look_ahead(Instant now, bool wanted, u64 used, Output out);
-  /// Whether such a probe has found less room than four reserves, within the last second.
+  /// Whether a probe in the last second found less free space than four times the reserve.
   [[nodiscard]] bool is_tight() const { return look_.tight; }
 
   void on_done(u64 up_to, Output out);
-  /// Whether that operation of the background lane was issued here. If so, its failure is harmless.
+  /// Handles a failed background operation. Returns true if this object issued it, in which case
+  /// the failure is harmless.
   bool on_refused(u64 sequence);
 
  private:
   enum class Step : u8 { idle, waiting, probing, taking, refused };
   struct Look {
     u64 operation = 0;
-    u64 used = 0;  // 0: there was no look
+    u64 used = 0;  // directory size at the last probe; 0 if none
     Instant until{};
     bool tight = false;
     SNOWFLK_STATE(operation, used, until, tight);
@@ -64,13 +65,13 @@ class Reserve {
   Step step_ = Step::idle;
   u64 wanted_ = 0;
   u64 bytes_ = 0;
-  u64 tried_ = 0;  // the size that is being tried
+  u64 tried_ = 0;  // reserve size of the current attempt
   bool released_ = false;
   bool unverified_ = false;
   Instant retry_at_;
   u64 waits_for_ = 0;
-  std::vector<u64> operations_;  // under way
-  std::vector<FileId> stale_;    // other reserves
+  std::vector<u64> operations_;  // sequence numbers in flight
+  std::vector<FileId> stale_;    // leftover reserve files to remove
   Look look_;
   SNOWFLK_STATE(step_, wanted_, bytes_, tried_, released_, unverified_, retry_at_, waits_for_,
                 operations_, stale_, look_);

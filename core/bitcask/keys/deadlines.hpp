@@ -1,7 +1,7 @@
-// The deadlines of keys, and the time by which they are judged.
+// Key expiry times ("deadlines"), and the current time that they are compared with.
 //
-// A key has expired when the time is past its deadline. It keeps its row until it is reaped, so
-// each replica reaps at its own pace. A key without a deadline has no row.
+// An expired key is invisible at once but is removed lazily, so each replica can reclaim it at its
+// own pace. Keys without an expiry time take no space here.
 #pragma once
 
 #include <map>
@@ -14,7 +14,6 @@ namespace snowflk::bitcask {
 inline constexpr WallTime kNoDeadline{0};
 inline constexpr WallTime kLastDeadline{INT64_MAX};
 
-/// A copyable value.
 class Deadlines {
  public:
   Deadlines(u64 salt, u64 table_keys_max, u64 secret) : keys_(salt, table_keys_max, secret) {}
@@ -27,24 +26,24 @@ class Deadlines {
     return deadline != kNoDeadline && deadline < time_;
   }
   [[nodiscard]] bool has_expired(Bytes key) const { return expired_ != 0 && has_passed(of(key)); }
-  /// Returns whether the deadline has changed.
+  /// Sets the key's expiry time; `kNoDeadline` clears it. Returns true if it changed.
   bool set(Bytes key, WallTime deadline);
   void erase_all();
 
   [[nodiscard]] WallTime time() const { return time_; }
-  /// The time may also go back, if no key was reaped meanwhile.
+  /// Sets the current time. It may move backwards, provided that no expired key was removed since.
   void set_time(WallTime time);
-  /// The first deadline that has not passed, or kNoDeadline.
+  /// The earliest expiry time that has not passed, or `kNoDeadline`.
   [[nodiscard]] WallTime next() const;
   [[nodiscard]] bool any_is(WallTime deadline) const { return counts_.contains(deadline); }
-  /// How many keys have expired, and are not reaped yet.
+  /// The number of keys that have expired but have not been removed yet.
   [[nodiscard]] u64 expired() const { return expired_; }
-  /// Each key with its deadline, also the expired ones.
+  /// Maps keys to their expiry times. Includes expired keys.
   [[nodiscard]] const Keydir& keys() const { return keys_; }
 
  private:
   Keydir keys_;
-  std::map<WallTime, u64> counts_;  // how many keys have each deadline
+  std::map<WallTime, u64> counts_;  // number of keys per expiry time
   WallTime time_;
   u64 expired_ = 0;
   SNOWFLK_STATE(keys_, counts_, time_, expired_);

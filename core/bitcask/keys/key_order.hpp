@@ -1,9 +1,9 @@
-// The order in which the keydir divides keys among its tables: by position, and then by bytes.
+// The order that partitions the keydir into tables: by hash position, then by key bytes.
 //
 //   position = the top 32 bits of hash64(key, salt) | the top 20 bits of siphash13(key, salt, 0)
 //
-// The salt is no secret, and is the same on all members. SCAN cursors and the slices of state
-// comparison are prefixes of positions. The SipHash part is computed only to break ties.
+// The salt is public and equal on all members. SCAN cursors and the key ranges of replica
+// comparisons are prefixes of positions. The SipHash bits are computed only to break ties.
 #pragma once
 
 #include <span>
@@ -50,15 +50,16 @@ struct SplitEntry {
   Bytes key;
   u64 value = 0;
   u64 hash = 0;
-  u64 position = 0;  // coarse, or exact if choose_split() needed that
+  u64 position = 0;  // includes the SipHash bits only if choose_split() needed them
 
   [[nodiscard]] bool is_below(const KeyBound& bound) const {
     return position != bound.position ? position < bound.position : as_text(key) < bound.key;
   }
 };
 
-/// Returns a bound with at least a quarter of the entries, or of their bytes, on each side. It
-/// prefers the position with the most trailing zeros. REQUIRES: no entry is more than half.
+/// Returns a split point with at least a quarter of the entries (or bytes, if `by_bytes`) on each
+/// side, preferring the position with the most trailing zeros. REQUIRES: no single entry makes up
+/// more than half.
 KeyBound choose_split(std::span<SplitEntry> entries, bool by_bytes, u64 salt);
 
 }  // namespace snowflk::bitcask

@@ -153,11 +153,11 @@ void Keydir::reserve(u64 keys, u64 key_bytes) {
   tables_.push_back({.keys = std::move(keys), .from = std::move(bound), .number = tables_end()});
   2 * tables_.size() > directory_.size() ? rebuild_directory() : fill_rows(range);
 
-  // Chosen keys can fill one range after another and leave the earlier ones empty. So the number of
-  // tables grows only while they are a quarter full on average.
+  // Adversarial keys can fill one range after another and leave the earlier ones empty. Let the
+  // table count grow only while tables are a quarter full on average.
   const u64 tables_max = 4 + 4 * size_ / table_keys_max_ +
                          4 * (size_ * sizeof(u64) + key_bytes_) / KeydirTable::kArenaMax;
-  // Skewed keys also leave the tables of reserve() unused.
+  // A skewed key distribution also leaves the tables preallocated by reserve() unused.
   const bool is_skewed = row_of(ranges_[range].begin << (64 - kKeyPositionBits)) == kSeveralTables;
   if (is_skewed || tables_.size() > tables_max) join_sparse_pair();
   SNOWFLK_ASSERT(tables_.size() <= std::max<u64>(upper, tables_max));
@@ -169,7 +169,7 @@ void Keydir::join_sparse_pair() {
     return tables_[a.table].keys.can_join(tables_[b.table].keys, table_keys_max_);
   });
   if (low == ranges_.end()) return;
-  // The later table stays, so that a traversal in progress misses no key.
+  // Keep the higher-numbered table, so that a traversal in progress misses no key.
   const u32 kept = std::max(low[0].table, low[1].table);
   const u32 removed = low[0].table + low[1].table - kept;
   tables_[kept].keys.join(tables_[removed].keys);
@@ -187,7 +187,7 @@ void Keydir::rebuild_directory() {
   for (std::size_t range = 0; range < ranges_.size(); ++range) fill_rows(range);
 }
 
-/// Updates the row in which this range begins, and the rows that it covers.
+/// Updates the rows of `directory_` that `range` starts in or covers.
 void Keydir::fill_rows(std::size_t range) {
   const unsigned shift = kKeyPositionBits - depth_;
   const u32 table = ranges_[range].table;

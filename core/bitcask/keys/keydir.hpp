@@ -1,9 +1,9 @@
-// The directory of keys. It maps a key to 64 bits, whose meaning is the state machine's: a packed
-// RecordLocation or a handle of its own.
+// The keydir, Bitcask's in-memory index. It maps each key to an opaque 64-bit value, usually a
+// packed `RecordLocation`.
 //
-// It consists of many small open-addressing tables, each for one range of the order in
-// key_order.hpp. A full table splits in two, even if all its keys have the same hash. So a call
-// touches only small tables, however many keys there are and whoever chose them.
+// It consists of many small open-addressing hash tables, each covering one range of the order in
+// key_order.hpp. A full table splits in two, even if all its keys have the same hash. No call ever
+// rehashes the whole index, so latency stays bounded even with many or adversarial keys.
 #pragma once
 
 #include <optional>
@@ -19,7 +19,7 @@
 
 namespace snowflk::bitcask {
 
-/// A copyable value. Equal sequences of calls give equal directories, in equal order.
+/// Deterministic: the same sequence of calls gives the same contents and iteration order.
 class Keydir {
  public:
   /// `salt` determines the positions of keys. `secret` keys the SlotHash, and affects only speed.
@@ -28,21 +28,21 @@ class Keydir {
   [[nodiscard]] std::optional<u64> find(Bytes key) const { return find(hash_of(key), key); }
   /// Returns the previous value. REQUIRES: key.size() <= kKeyBytesMax.
   std::optional<u64> put(Bytes key, u64 value) { return put(hash_of(key), key, value); }
-  /// Puts `value` only if the present value is `expected`. Returns whether it did.
+  /// Compare-and-set: stores `value` if the current value is `expected`. Returns true on success.
   bool replace(Bytes key, u64 expected, u64 value);
   /// Returns the value that was erased.
   std::optional<u64> erase(Bytes key);
   void clear();
-  /// The same, but the number of tables stays, so a visit of them can go on.
+  /// Like clear(), but keeps the emptied tables, so a traversal in progress stays valid.
   void erase_all();
-  /// Makes the tables for so many keys of this mean size. REQUIRES: size() is 0.
+  /// Preallocates tables for `keys` keys of mean size `key_bytes`. REQUIRES: size() == 0.
   void reserve(u64 keys, u64 key_bytes);
 
-  /// For many keys at once. Directories with the same salt have the same hashes.
+  /// Variants with a precomputed hash, for bulk operations. Keydirs with equal salts share hashes.
   [[nodiscard]] u64 hash_of(Bytes key) const { return hash64(key, salt_); }
   std::optional<u64> put(u64 hash, Bytes key, u64 value);
   [[nodiscard]] std::optional<u64> find(u64 hash, Bytes key) const;
-  /// See KeydirTable.
+  /// Prefetch a key's slot and entry into the CPU cache, in that order.
   void prefetch_slot(u64 hash) const;
   void prefetch_entry(u64 hash) const;
 
@@ -58,8 +58,9 @@ class Keydir {
     if (table != nullptr && table->number == number) table->keys.for_each(visit);
     return next_table(number);
   }
-  /// Calls visit(Bytes key, u64 position) for the keys of `range`. The position is coarse if the
-  /// range is. Directories with the same salt and the same keys visit the same ones.
+  /// Calls visit(Bytes key, u64 position) for the keys in `range`. The position includes the
+  /// SipHash bits only if the range needs them. Keydirs with the same salt and keys visit the same
+  /// keys.
   template <class Visit>
   void for_each_in_range(KeyRange range, Visit&& visit) const {
     for (const Range& part : ranges_of(range)) {
@@ -96,7 +97,7 @@ class Keydir {
   };
   struct Range {
     u64 begin = 0;  // Table::from.position
-    u32 table = 0;  // into tables_
+    u32 table = 0;  // index into `tables_`
     SNOWFLK_STATE(begin, table);
   };
 
@@ -120,9 +121,9 @@ class Keydir {
   u64 size_ = 0;
   u64 key_bytes_ = 0;
   unsigned depth_ = 0;          // directory_ has 2^depth_ rows, or none if this is 0
-  std::vector<u32> directory_;  // into tables_, by the top bits of the hash; avoids most searches
+  std::vector<u32> directory_;  // maps the top hash bits to an index into `tables_`
   std::vector<Range> ranges_;   // in key order
-  std::vector<Table> tables_;   // by number
+  std::vector<Table> tables_;   // sorted by `Table::number`
   SNOWFLK_STATE(salt_, secret_, SNOWFLK_NOT_STATE(table_keys_max_), size_, key_bytes_, depth_,
                 directory_, ranges_, tables_);
 };

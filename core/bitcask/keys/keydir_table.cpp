@@ -1,4 +1,3 @@
-// One table of the keydir: probing, growing, splitting, and erasing by shifting back.
 #include "core/bitcask/keys/keydir_table.hpp"
 
 #include <algorithm>
@@ -14,7 +13,7 @@ namespace snowflk::bitcask {
 namespace {
 
 constexpr u64 kSlotsMin = 8;
-constexpr u64 kShrinkBytesMin = 4096;  // A smaller table keeps the memory of erased keys.
+constexpr u64 kShrinkBytesMin = 4096;  // erase() does not shrink smaller tables
 constexpr u32 kNoEntry = UINT32_MAX;
 constexpr u32 kPlaceMask = (1U << 24) - 1;
 constexpr u64 kEntryHeadBytesMax = sizeof(u64) + 4;
@@ -23,9 +22,9 @@ constexpr u32 tag_of(u64 hash) { return static_cast<u32>(hash) & ~kPlaceMask; }
 constexpr u64 place_in(u32 slot) { return slot & kPlaceMask; }
 /// Grows in small steps, because unused capacity adds to the memory per key.
 constexpr u64 grown(u64 bytes) { return bytes + std::max<u64>(bytes / 8, 64); }
-/// The hash does not give each table the same number of keys.
+/// Adds a margin, because keys do not hash evenly across tables.
 constexpr u64 with_margin(u64 keys) { return keys + keys / 16; }
-/// For a load of at most 2/3.
+/// Returns a slot count that gives a load factor of at most 2/3.
 constexpr u64 slots_for(u64 keys) { return std::bit_ceil(std::max(kSlotsMin, keys + keys / 2)); }
 
 /// memcmp would also load the bytes after a short key, which were not prefetched.
@@ -87,7 +86,7 @@ bool KeydirTable::replace(u64 hash, Bytes key, u64 expected, u64 value) {
   return find(hash, key) == expected && put(hash, key, value);
 }
 
-/// REQUIRES: the key is new; there is a slot for it.
+/// REQUIRES: the key is absent, and a slot is free.
 void KeydirTable::add(u64 hash, Bytes key, u64 value) {
   SNOWFLK_ASSERT(used_ < kPlaceMask);
   const u64 most = kEntryHeadBytesMax + key.size();
@@ -104,7 +103,8 @@ void KeydirTable::add(u64 hash, Bytes key, u64 value) {
   used_ = static_cast<u64>(std::copy_n(key.data(), key.size(), end) - arena_.data());
 }
 
-/// Gives a slot to the entry at `place`. Returns false if the table must be hardened first.
+/// Inserts a slot for the entry at arena offset `place`. Returns false on signs of hash flooding;
+/// the caller must then harden() and retry.
 bool KeydirTable::link(u64 hash, Bytes key, u64 place) {
   const u64 home = slot_hash_.of(hash, key);
   u64 at = wrapped(home);
@@ -117,7 +117,7 @@ bool KeydirTable::link(u64 hash, Bytes key, u64 place) {
   return true;
 }
 
-/// Leaves the arena as it is, so that only the slots depend on the secret.
+/// Rehashes with SipHash. The arena is untouched, so iteration order never depends on the secret.
 [[gnu::noinline]] void KeydirTable::harden() {
   slot_hash_.harden();
   for (const u32 slot : std::exchange(slots_, std::vector<u32>(slots_.size(), kNoEntry))) {
@@ -170,11 +170,11 @@ void KeydirTable::reserve(u64 keys, u64 key_bytes) {
 
 [[gnu::noinline]] void KeydirTable::grow_arena(u64 entry_bytes) {
   const u64 bytes = grown(used_ + entry_bytes);
-  arena_.reserve(bytes);  // Otherwise it would double.
+  arena_.reserve(bytes);  // resize() alone would double the capacity.
   arena_.resize(bytes);
 }
 
-/// Builds the table anew if it needs more slots, or if that frees enough of a full arena.
+/// Rebuilds the table if it needs more slots, or if the arena is full and over 1/16 garbage.
 void KeydirTable::make_room(u64 entry_bytes) {
   const bool slots_full = 4 * (size_ + 1) > 3 * slots_.size();
   const bool arena_full = used_ + entry_bytes > arena_.size();

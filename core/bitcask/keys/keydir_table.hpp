@@ -1,12 +1,11 @@
 // One small hash table of the keydir, with the bytes of its keys.
 //
-// The entries lie in an arena, in insertion order:
+// Entries are stored in an arena, in insertion order:
 //
 //   entry = value u64 | varint (2 x the key's length, + 1 once it is erased) | key
 //
-// A slot has 4 bytes: the place of an entry, and 8 bits of its SlotHash. Slots are so small that
-// they can double when three quarters are used. Probing is linear, and erasing shifts later slots
-// back.
+// A slot takes 4 bytes: an entry's arena offset and 8 bits of its `SlotHash`. The slot array
+// doubles at a load factor of 3/4. The table uses linear probing with backward-shift deletion.
 #pragma once
 
 #include <optional>
@@ -26,7 +25,7 @@ inline constexpr u64 kKeyBytesMax = 1ULL << 20;
 /// In all calls, `hash` is hash64(key, salt).
 class KeydirTable {
  public:
-  static constexpr u64 kArenaMax = 4 * kKeyBytesMax;  // A slot can address four times as much.
+  static constexpr u64 kArenaMax = 4 * kKeyBytesMax;  // a quarter of what a slot can address
 
   KeydirTable(u64 salt, u64 secret) : salt_(salt), slot_hash_(secret) {}
 
@@ -34,7 +33,8 @@ class KeydirTable {
   std::optional<u64> put(u64 hash, Bytes key, u64 value);
   bool replace(u64 hash, Bytes key, u64 expected, u64 value);
   std::optional<u64> erase(u64 hash, Bytes key);
-  /// Moves the keys from a bound upwards into a new table. REQUIRES: is_full(keys_max).
+  /// Moves the upper part of the keys to a new table, and returns it with the split point.
+  /// REQUIRES: is_full(keys_max).
   std::pair<KeyBound, KeydirTable> split(u64 keys_max);
   /// Whether both tables together are less than half full.
   [[nodiscard]] bool can_join(const KeydirTable& other, u64 keys_max) const {
@@ -43,9 +43,9 @@ class KeydirTable {
   }
   /// Adds the keys of `other`.
   void join(const KeydirTable& other);
-  /// Whether a table has room for about so many keys of this mean size.
+  /// Whether one table can hold about `keys` keys of mean size `key_bytes`.
   static bool holds(u64 keys, u64 key_bytes, u64 keys_max);
-  /// Makes that room. REQUIRES: size() is 0.
+  /// Preallocates for `keys` keys of mean size `key_bytes`. REQUIRES: size() == 0.
   void reserve(u64 keys, u64 key_bytes);
   /// These bring a key's slot, and then its entry, into the processor's cache.
   void prefetch_slot(u64 hash) const;
@@ -58,7 +58,7 @@ class KeydirTable {
   }
   [[nodiscard]] bool is_hardened() const { return slot_hash_.is_hardened(); }
   [[nodiscard]] u64 heap_bytes() const;
-  /// What a key takes in its entry, with the varint.
+  /// The encoded size of `key`, including its varint length.
   static u64 stored_bytes(Bytes key) {
     u64 bytes = key.size() + 1;
     for (u64 number = 2 * key.size(); number >= 0x80; number >>= 7) bytes += 1;
@@ -109,9 +109,9 @@ class KeydirTable {
   u64 salt_ = 0;
   SlotHash slot_hash_;
   u64 size_ = 0;
-  u64 used_ = 0;            // of the arena
-  u64 dead_bytes_ = 0;      // of those: erased entries
-  std::vector<u32> slots_;  // none, or a power of two
+  u64 used_ = 0;            // arena bytes in use
+  u64 dead_bytes_ = 0;      // part of `used_` taken by erased entries
+  std::vector<u32> slots_;  // size is zero or a power of two
   std::vector<std::byte> arena_;
   SNOWFLK_STATE(salt_, slot_hash_, size_, used_, dead_bytes_, slots_, arena_);
 };

@@ -1,4 +1,3 @@
-// The values of one command, found by location.
 #include "core/bitcask/keys/operands.hpp"
 
 #include <algorithm>
@@ -14,7 +13,7 @@ void Operands::clear() {
 
 void Operands::add(RecordLocation location, Bytes value) {
   const Held held{.from = bytes_.size(), .size = value.size()};
-  if (!held_.try_emplace(location.pack(), held).second) return;  // The same record: the same value.
+  if (!held_.try_emplace(location.pack(), held).second) return;  // already stored
   bytes_.insert(bytes_.end(), value.begin(), value.end());
 }
 

@@ -1,7 +1,7 @@
-// The values that one command needs and that had to be read from files.
+// Values fetched from disk for one command.
 //
-// The machine says which values are missing. The node reads and checks them and puts them here;
-// then the command can run.
+// The state machine reports which values it needs that are not in memory. The node reads and
+// verifies them, stores them here, and then runs the command.
 #pragma once
 
 #include <map>
@@ -14,19 +14,18 @@
 
 namespace snowflk::bitcask {
 
-/// A copyable value.
 class Operands {
  public:
   void clear();
-  /// Copies `value`, which the record at `location` holds.
+  /// Stores a copy of `value`, which was read from `location`.
   void add(RecordLocation location, Bytes value);
-  /// Borrowed until the next add() or clear().
+  /// The result is valid until the next add() or clear().
   [[nodiscard]] std::optional<Bytes> find(RecordLocation location) const;
-  /// The record at `location` was read, and is damaged.
+  /// Notes that the record at `location` is corrupt.
   void add_damaged(RecordLocation location) { damaged_.push_back(location); }
-  /// Whether it is one of those, or bitcask::kDamageMark.
+  /// Whether `location` was passed to add_damaged() or is `kDamageMark`.
   [[nodiscard]] bool is_damaged(RecordLocation location) const;
-  /// The bytes of all values.
+  /// The total size of the stored values.
   [[nodiscard]] u64 bytes() const { return bytes_.size(); }
 
  private:
@@ -36,7 +35,7 @@ class Operands {
     SNOWFLK_STATE(from, size);
   };
 
-  std::map<u64, Held> held_;  // by packed location; a tree, because clients choose the locations
+  std::map<u64, Held> held_;  // by packed location; a tree, to rule out hash flooding
   std::vector<std::byte> bytes_;
   std::vector<RecordLocation> damaged_;
   SNOWFLK_STATE(held_, bytes_, damaged_);

@@ -1,4 +1,3 @@
-// A ring of computed values.
 #include "core/bitcask/keys/pending_derived.hpp"
 
 #include <algorithm>
@@ -11,7 +10,8 @@
 namespace snowflk::bitcask {
 namespace {
 
-/// The ring may have many thousand slots. Each keeps enough for a counter and its key.
+/// Buffer capacity that a free slot may retain. Small, because the ring can have thousands of
+/// slots.
 constexpr std::size_t kKeptValueBytesMax = 256;
 
 }  // namespace

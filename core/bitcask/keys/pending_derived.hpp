@@ -1,8 +1,8 @@
-// Values that commands computed and that are not on disk yet.
+// Holds derived values (computed by commands such as INCR) until they are durable.
 //
-// Each has a handle, a number that grows by one. The keydir holds the handle until the value has a
-// location on disk. The values are sorted by (index, sub), so that a binary search finds them when
-// the disk reports them. Their slots form a ring and are reused.
+// Each value gets a sequential handle, which the keydir stores in place of a disk location. Values
+// are kept in a ring buffer ordered by (log index, position within the entry), so a completed write
+// finds its value by binary search.
 #pragma once
 
 #include <optional>
@@ -14,17 +14,16 @@
 
 namespace snowflk::bitcask {
 
-/// A copyable value.
 class PendingDerived {
  public:
   /// Keeps `key` and `value` under a new handle. REQUIRES: (index, sub) is greater than all before.
   u64 add(LogIndex index, u32 sub, Bytes key, Bytes value);
-  /// The handle of (index, sub); nothing if it is not pending.
+  /// Returns the handle of value number `sub` of entry `index`, or nullopt if it is not pending.
   [[nodiscard]] std::optional<u64> find(LogIndex index, u32 sub) const;
-  /// REQUIRES: `handle` is pending. Borrowed until done(handle).
+  /// The result is valid until done(handle). REQUIRES: `handle` is pending.
   [[nodiscard]] Bytes key(u64 handle) const;
   [[nodiscard]] Bytes value(u64 handle) const;
-  /// The value is on disk: forgets it.
+  /// Releases a value that has become durable.
   void done(u64 handle);
 
   /// The number of slots in use, and the bytes of all pending keys and values. The caller limits
@@ -38,7 +37,7 @@ class PendingDerived {
     u32 sub = 0;
     bool done = false;
     u64 key_bytes = 0;
-    std::vector<std::byte> bytes;  // key, value
+    std::vector<std::byte> bytes;  // the key followed by the value
     SNOWFLK_STATE(index, sub, done, key_bytes, bytes);
   };
   [[nodiscard]] Slot& slot(u64 handle) { return ring_[handle % ring_.size()]; }

@@ -3,8 +3,7 @@
 
 namespace snowflk::bitcask {
 
-/// g++ removes the calls of a function that only prefetches. The fence prevents that, and is no
-/// instruction.
+/// g++ drops calls to a function that only prefetches. The fence prevents that and emits no code.
 inline void prefetch_line(const void* at) {
   __builtin_prefetch(at);
   __atomic_signal_fence(__ATOMIC_SEQ_CST);

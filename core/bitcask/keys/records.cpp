@@ -9,11 +9,11 @@
 namespace snowflk::bitcask {
 namespace {
 
-// A slot of the keydir is a packed location or, if this bit is set, the handle of a computed value.
+// A keydir value is a packed location or, if this bit is set, a `PendingDerived` handle.
 constexpr u64 kComputed = 1ULL << 63;
 constexpr u64 kErased = HintEncoder::kErased;
 
-/// Whether a noted slot waits for its value to be on disk.
+/// Whether `slot` refers to a derived value that is not on disk yet.
 bool waits_for_disk(u64 slot) { return slot != kErased && (slot & kComputed) != 0; }
 
 }  // namespace
@@ -54,7 +54,7 @@ void Records::prefetch_for_change(std::span<const Bytes> keys) const {
   for (std::size_t at = 0; at < keys.size(); ++at) prefetch_entries(hashes[at]);
 }
 
-/// A put needs the slots of its key, and then the entries that they name. Returns the key's hash.
+/// First prefetch stage of a put: the key's hash slots. Returns the hash for prefetch_entries().
 u64 Records::prefetch_slots(Bytes key) const {
   const u64 hash = keydir_.hash_of(key);
   keydir_.prefetch_slot(hash);
@@ -75,11 +75,11 @@ std::optional<Bytes> Records::value_of(Bytes key, const Operands& operands) cons
     case Found::Where::file: break;
   }
   const auto value = operands.find(found.location);
-  SNOWFLK_ASSERT(value);  // Query::at_hand() has asked for it.
+  SNOWFLK_ASSERT(value);  // The command requested it through `Query::at_hand`.
   return value;
 }
 
-/// `slot`: what a key had before. Returns whether it had one.
+/// Adds a key's previous record, if any, to the dead bytes. Returns whether the key existed.
 bool Records::count_dead(std::optional<u64> slot) {
   if (slot && is_placed(*slot)) dead_bytes_ += RecordLocation::unpack(*slot).length;
   return slot.has_value();
@@ -112,12 +112,12 @@ void Records::put_slot(u64 hash, Bytes key, u64 slot) {
 
 void Records::derived_durable(LogIndex index, u32 sub, RecordLocation location) {
   const auto handle = pending_.find(index, sub);
-  if (!handle) return;  // Recovery knew of it, or it is reported twice.
+  if (!handle) return;  // already found by recovery, or reported twice
   const Bytes key = pending_.key(*handle);
   cache_.prefetch_slot(location.pack());
   prefetch_entries(prefetch_slots(key));
   const u64 slot = kComputed | *handle;
-  // Only if no later command has given the key another value meanwhile.
+  // Repoint the key only if no later command has overwritten it.
   if (keydir_.replace(key, slot, location.pack())) cache_.put(location, pending_.value(*handle));
   if (tracks_) {
     if (changes_.replace(key, slot, location.pack())) changes_computed_ -= 1;
@@ -159,7 +159,7 @@ u64 Records::reap(std::size_t table) {
   return expired.size();
 }
 
-// Each key passes three stages: its slots are prefetched, then its entries, and then it is put.
+// A three-stage pipeline: prefetch the key's slots, prefetch its entries, then insert it.
 [[gnu::flatten]] void BulkPuts::put(u32 offset, u32 length, Bytes key) {
   if (taken_ - done_ == kUnderWayMax) put_oldest();
   row(taken_++) = {.key = key,

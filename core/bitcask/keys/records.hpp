@@ -1,10 +1,9 @@
-// What a state machine keeps by key.
+// The key-value storage of a state machine.
 //
-// Values stay in the log, where they were committed. Records holds a keydir that points there, the
-// values that commands computed and that are not on disk yet (derived records), and a bounded
-// cache. Before a command runs, it names the values that it needs from disk (Query::at_hand in
-// machine.hpp); they are given to it as Operands. So no reply depends on which values happen to be
-// in memory.
+// Values stay in the log entries that wrote them. `Records` holds a keydir that points into the
+// log, a bounded value cache, and the derived values that are not on disk yet. Before a command
+// runs, it declares the values that it needs (`Query::at_hand` in machine.hpp), and those on disk
+// are passed in as `Operands`. No reply therefore depends on what happens to be cached.
 #pragma once
 
 #include <array>
@@ -22,29 +21,28 @@
 
 namespace snowflk::bitcask {
 
-/// A value that a command computed. The log store writes it with the next batch; derived_durable()
-/// then tells the machine where. `sub` numbers those of one entry from 0.
+/// A value computed by a command, such as the result of INCR. The store writes it with the next
+/// batch, and derived_durable() reports its location. `sub` numbers one entry's values from 0.
 struct Derived {
   LogIndex index;
   u32 sub = 0;
-  Bytes key;  // both borrowed from the records until derived_durable(index, sub)
+  Bytes key;  // `key` and `value` are valid until derived_durable(index, sub)
   Bytes value;
 };
 
-/// Where the value of a key is.
+/// The result of a key lookup.
 struct Found {
   enum class Where : u8 { absent, memory, file };
   Where where = Where::absent;
-  Bytes value;              // memory; borrowed until the records change
-  RecordLocation location;  // file
+  Bytes value;              // if in memory; valid until the next modification
+  RecordLocation location;  // if in a file
 };
 
-/// A copyable value.
 class Records {
  public:
   struct Options {
-    u64 cache_bytes = 64ULL << 20;  // for values; 0: every value is read from its file
-    u64 salt = 0;                   // keys the hash of the keydir; changes no answer and no digest
+    u64 cache_bytes = 64ULL << 20;  // value cache capacity; 0 disables the cache
+    u64 salt = 0;                   // keydir hash salt (key_order.hpp)
     u64 table_keys_max = kShippedBounds.table_keys_max;
     u64 secret = 0;  // keys the SlotHash of every table
   };
@@ -57,23 +55,23 @@ class Records {
         changed_deadlines_(options.salt, options.table_keys_max, options.secret),
         frozen_deadlines_(options.salt, options.table_keys_max, options.secret) {}
 
-  /// An expired key is absent, here and in size() and for_each().
+  /// Looks up `key`. Expired keys count as absent here, in size() and in for_each().
   [[nodiscard]] Found find(Bytes key) const;
-  /// Nothing if the key is absent. Borrowed until the records change. REQUIRES: its value is in
-  /// memory or in `operands`.
+  /// Returns the value, valid until the next modification, or nullopt if the key is absent.
+  /// REQUIRES: the value is in memory or in `operands`.
   [[nodiscard]] std::optional<Bytes> value_of(Bytes key, const Operands& operands) const;
   [[nodiscard]] u64 size() const { return keydir_.size() - deadlines_.expired(); }
   /// Prefetches these keys and their values. REQUIRES: there are at most kPrefetchMax.
   void prefetch(std::span<const Bytes> keys) const;
-  /// The same for what a change of these keys needs.
+  /// Like prefetch(), for keys that are about to be modified.
   void prefetch_for_change(std::span<const Bytes> keys) const;
   static constexpr std::size_t kPrefetchMax = 32;
 
-  /// Points the key at its record in the log. No put changes a deadline.
+  /// Points `key` at its record in the log. None of the put methods changes a key's expiry time.
   void put(Bytes key, Bytes value, RecordLocation location);
-  /// The same for a record whose value is not at hand, or for bitcask::kDamageMark.
+  /// Like put(), but caches no value. `location` may be `kDamageMark`.
   void put_unread(Bytes key, RecordLocation location);
-  /// Keeps a value that entry `index` has computed until it is on disk. Borrowed until then.
+  /// Stores a value computed by entry `index`. The result is valid until that value is durable.
   Derived put_computed(LogIndex index, u32 sub, Bytes key, Bytes value);
   /// Returns whether the key existed.
   bool erase(Bytes key);
@@ -83,58 +81,57 @@ class Records {
   /// REQUIRES: the key is in keydir(), or `deadline` is kNoDeadline.
   void set_deadline(Bytes key, WallTime deadline);
   void set_time(WallTime time) { deadlines_.set_time(time); }
-  /// Erases the expired keys in one table of deadlines().keys(). Returns how many they were.
+  /// Erases the expired keys in one table of deadlines().keys(). Returns their number.
   u64 reap(std::size_t table);
 
-  /// Offers the cache a value that was read from disk. It may evict others.
+  /// Caches a value that was read from disk, possibly evicting others.
   void remember(RecordLocation location, Bytes value) { cache_.put(location, value); }
   /// The derived record (index, sub) is durable at `location`. If its key still has this value, the
   /// keydir points there from now on. Does nothing if the record is not pending.
   void derived_durable(LogIndex index, u32 sub, RecordLocation location);
 
-  // ---- Snapshots (core/bitcask/compaction/snapshots.hpp)
-  // ------------------------------------------------------
+  // ---- Snapshots (core/bitcask/compaction/snapshots.hpp) ------------------------------------
 
-  /// From now on, notes which keys change.
+  /// Starts tracking modified keys, for incremental snapshots.
   void track() { tracks_ = true; }
   /// How many keys have changed since the last freeze().
   [[nodiscard]] u64 changes() const { return changes_.size() + changed_deadlines_.size(); }
   [[nodiscard]] const Keydir& changed() const { return changes_; }
-  /// Whether erase_all() was called since then. If so, the changed keys are all keys.
+  /// Whether erase_all() was called since the last freeze(). If so, changed() holds every key.
   [[nodiscard]] bool was_emptied() const { return was_emptied_; }
-  /// Sets aside the keys that have changed, as they are now. REQUIRES: no earlier ones are set
-  /// aside.
+  /// Moves the modified keys and their current locations to frozen(), for a snapshot to write.
+  /// REQUIRES: frozen() is empty.
   void freeze();
-  /// Whether the places of all frozen keys are known: some values may still be on their way to
-  /// disk.
+  /// Whether every frozen key has a disk location. Derived values may still be waiting to be
+  /// written.
   [[nodiscard]] bool frozen_are_placed() const { return frozen_computed_ == 0; }
-  /// Each key with its packed location, or HintEncoder::kErased.
+  /// Maps each frozen key to its packed location, or to `HintEncoder::kErased`.
   [[nodiscard]] const Keydir& frozen() const { return frozen_; }
   [[nodiscard]] const Keydir& frozen_deadlines() const { return frozen_deadlines_; }
   void thaw() {
     frozen_.clear();
     frozen_deadlines_.clear();
   }
-  /// All keys, with their packed locations. A value that is not on disk yet has a larger number.
+  /// Maps every key to its packed location. The top bit is set if the value is not on disk yet.
   [[nodiscard]] const Keydir& keydir() const { return keydir_; }
   static constexpr bool is_placed(u64 slot) { return slot >> 63 == 0; }
 
-  /// The record of `key` was copied. Returns false if the key has another value by now.
+  /// Repoints `key` after a merge copied its record. Returns false if the key has changed since.
   bool relocate(Bytes key, const RecordLocation& from, const RecordLocation& to);
   /// As Keydir::reserve(), before the first load().
   void reserve(u64 keys, u64 key_bytes) { keydir_.reserve(keys, key_bytes); }
-  /// Takes a row of a hint.
+  /// Applies one row of a hint file.
   void load(Bytes key, u64 place);
   void load_deadline(Bytes key, WallTime deadline) { deadlines_.set(key, deadline); }
 
-  /// Computed values that wait for the disk. When they are many, the node accepts no more entries.
+  /// Derived values that are not yet durable. The node applies backpressure when they pile up.
   [[nodiscard]] const PendingDerived& pending() const { return pending_; }
   [[nodiscard]] const ValueCache& cache() const { return cache_; }
 
   /// The bytes of all records that were overwritten or deleted so far.
   [[nodiscard]] u64 dead_bytes() const { return dead_bytes_; }
 
-  /// Calls visit(Bytes key, Found) for each key, in the keydir's order. For checks.
+  /// Calls visit(Bytes key, Found) for each key, in keydir order. Used by checkers.
   template <class Visit>
   void for_each(Visit&& visit) const {
     keydir_.for_each([&](Bytes key, u64 slot) {
@@ -156,9 +153,9 @@ class Records {
   ValueCache cache_;
   PendingDerived pending_;
   bool tracks_ = false;
-  Keydir changes_;            // the slots of keys that have changed since the last freeze()
-  u64 changes_computed_ = 0;  // of them, values that are not on disk yet
-  Keydir frozen_;             // what changes_ was then
+  Keydir changes_;            // keys modified since the last freeze()
+  u64 changes_computed_ = 0;  // number of values in `changes_` not yet on disk
+  Keydir frozen_;             // `changes_` as of the last freeze()
   u64 frozen_computed_ = 0;
   u64 dead_bytes_ = 0;
   Deadlines deadlines_;
@@ -170,14 +167,14 @@ class Records {
                 was_emptied_);
 };
 
-/// Takes the many keys of one command. Their values stay out of the cache: they would
-/// push out those that clients read. The keys are borrowed until flush().
+/// Pipelines the keydir updates of a command with many keys. The values bypass the cache so as not
+/// to evict hot ones. Keys must stay valid until flush().
 class BulkPuts {
  public:
   /// The command's payload is at `offset` of `segment`.
   BulkPuts(Records& records, u64 segment, u64 offset)
       : records_(records), segment_(segment), offset_(offset) {}
-  /// A record of `length` bytes, at `offset` of the payload.
+  /// Points `key` at the record of `length` bytes at `offset` within the payload.
   void put(u32 offset, u32 length, Bytes key);
   void flush();
 

@@ -1,4 +1,4 @@
-// Chooses the slot of an entry in a hash table that clients can fill.
+// A hash function for tables whose keys are controlled by clients.
 //
 // It is keyed by a secret of the node, so no reply, file or iteration order may depend on it. A
 // table starts with a fast mixer, and switches to SipHash-1-3 if it sees signs of hash flooding.
@@ -13,10 +13,10 @@
 
 namespace snowflk::bitcask {
 
-/// With linear probing at a load of 3/4, random entries practically never need more probes.
+/// Longer probe sequences indicate hash flooding: at load 3/4, random keys practically never get
+/// here.
 inline constexpr u64 kProbesMax = 512;
 
-/// A copyable value.
 class SlotHash {
  public:
   explicit SlotHash(u64 secret) : secret_(secret), mask_(siphash13({}, secret, 1)) {}
@@ -39,7 +39,7 @@ class SlotHash {
 
  private:
   u64 secret_ = 0;
-  u64 mask_ = 0;  // Whoever breaks the mixer learns only this, and not the key of SipHash.
+  u64 mask_ = 0;  // derived from the secret, so breaking the mixer does not reveal the SipHash key
   bool is_hardened_ = false;
   SNOWFLK_STATE(secret_, mask_, is_hardened_);
 };

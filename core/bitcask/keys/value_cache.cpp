@@ -1,4 +1,3 @@
-// The ring that holds the values, and the table that finds them.
 #include "core/bitcask/keys/value_cache.hpp"
 
 #include <algorithm>
@@ -32,7 +31,7 @@ void ValueCache::put(RecordLocation location, Bytes value) {
   if (!value.empty()) std::memcpy(bytes_.data() + head_ + kHeadBytes, value.data(), value.size());
   insert(location.pack(), head_);
   head_ += need;
-  if (wrapped_) prefetch_slot(word_at(tail_));  // The next put is likely to evict it.
+  if (wrapped_) prefetch_slot(word_at(tail_));  // The next put is likely to evict the tail.
 }
 
 /// Evicts values until [head_, head_ + need) is free and within the bound.

@@ -1,7 +1,7 @@
-// A cache of values, found by the location of their record. It is a ring that evicts the oldest.
+// A FIFO cache of values, keyed by record location and stored in a ring buffer.
 //
-// A record never changes, so a cached value is never stale. Which values are cached depends only on
-// the calls, and no answer of the machine depends on it.
+// Records are immutable, so a cached value is never stale. The cache contents are a deterministic
+// function of the calls, and never affect a reply.
 #pragma once
 
 #include <optional>
@@ -14,13 +14,13 @@
 
 namespace snowflk::bitcask {
 
-/// A copyable value. The ring grows up to the bound. The table comes on top, and is
-/// seldom larger.
+/// The ring buffer grows up to `bytes_max`. The hash table takes additional memory, rarely more
+/// than the ring.
 class ValueCache {
  public:
   explicit ValueCache(u64 bytes_max, u64 secret = 0) : slot_hash_(secret), bytes_max_(bytes_max) {}
 
-  /// Borrowed until the next put().
+  /// The result is valid until the next put().
   [[nodiscard]] std::optional<Bytes> find(RecordLocation location) const;
   /// Keeps a copy of `value`, unless that takes more than a quarter of the cache.
   void put(RecordLocation location, Bytes value);
@@ -34,11 +34,10 @@ class ValueCache {
   [[nodiscard]] bool is_hardened() const { return slot_hash_.is_hardened(); }
 
  private:
-  // An entry in the ring: location u64, size u64, the value, padded to 8. A slot of the table holds
-  // half of the location's hash as well: a search then passes other entries without reading the
-  // ring, which is large and seldom in the processor's cache.
+  // A ring entry is: location u64, size u64, value, padding to 8. A table slot also stores 32 bits
+  // of the hash, so that probing skips other entries without a CPU cache miss in the ring.
   struct Slot {
-    u32 place = 0;  // in the ring, as place / 8 + 1; 0: empty
+    u32 place = 0;  // ring offset / 8 + 1; 0 if the slot is empty
     u32 hash = 0;
     SNOWFLK_STATE(place, hash);
   };
@@ -58,12 +57,12 @@ class ValueCache {
   void harden();
   void rebuild_table(u64 slots);
 
-  SlotHash slot_hash_;  // Clients choose locations through the sizes of their values.
+  SlotHash slot_hash_;  // Keyed, because clients can steer locations through their value sizes.
   u64 bytes_max_ = 0;
   u64 count_ = 0;
-  u64 tail_ = 0;          // the oldest entry
-  u64 head_ = 0;          // where the next one goes
-  u64 end_ = 0;           // wrapped: where the entries before the wrap end
+  u64 tail_ = 0;          // offset of the oldest entry
+  u64 head_ = 0;          // offset for the next entry
+  u64 end_ = 0;           // if `wrapped_`: end of the entries before the wrap
   bool wrapped_ = false;  // the entries are [tail_, end_) and [0, head_)
   std::vector<std::byte> bytes_;
   std::vector<Slot> table_;  // open addressing, at most three quarters full

@@ -1,4 +1,3 @@
-// The ring of recent payloads.
 #include "core/bitcask/log/entry_cache.hpp"
 
 #include <algorithm>
@@ -62,13 +61,13 @@ void EntryCache::pop_front() {
   count_ -= 1;
 }
 
-// The bytes in use run from the oldest row's place to the newest row's end, perhaps around the end
-// of the ring; a payload that does not fit before the end begins at 0.
+// Returns a ring offset with `size` contiguous free bytes, or nullopt if the ring must grow. A
+// payload that does not fit before the end of the buffer is placed at offset 0.
 std::optional<u64> EntryCache::place_for(u64 size) const {
   if (count_ == 0) return size <= bytes_.size() ? std::optional<u64>{0} : std::nullopt;
   const u64 begin = row(0).at;
   const u64 end = row(count_ - 1).at + row(count_ - 1).size;
-  // If `begin` equals `end`, no bytes are in use: what wraps around always ends before `begin`.
+  // begin == end means empty, not full: wrapped data always ends strictly before `begin`.
   if (begin <= end && row(count_ - 1).at >= begin) {
     if (end + size <= bytes_.size()) return end;
     if (size < begin) return 0;

@@ -1,7 +1,7 @@
-// The payloads of recent entries, in memory, in one ring of bytes.
+// Caches the payloads of the most recent log entries in a ring buffer.
 //
-// Holds consecutive entries up to the end of the log. The oldest are dropped when the budget is
-// spent, but never before they are durable: until then they cannot be read from the disk.
+// The cache holds a suffix of the log. The oldest entries are evicted when it exceeds its budget,
+// but never before they are durable, because until then they cannot be read from disk.
 #pragma once
 
 #include <optional>
@@ -16,16 +16,16 @@ class EntryCache {
  public:
   explicit EntryCache(u64 budget) : budget_(budget) {}
 
-  /// REQUIRES: index follows the last that was appended, or nothing is held.
+  /// REQUIRES: the cache is empty, or `index` directly follows its last entry.
   void append(LogIndex index, Bytes payload);
-  /// Entries from `from` on are gone.
+  /// Removes the entries at and after `from`.
   void truncate(LogIndex from);
-  /// Entries up to `index` may be dropped.
+  /// Allows the entries up to `index` to be evicted.
   void set_durable(LogIndex index);
 
-  /// Borrowed until the next call that is not const.
+  /// The result is valid until the next non-const call.
   [[nodiscard]] std::optional<Bytes> find(LogIndex index) const;
-  /// Bytes of payload held.
+  /// The total size of the cached payloads.
   [[nodiscard]] u64 held() const { return held_; }
 
  private:
@@ -45,12 +45,12 @@ class EntryCache {
 
   u64 budget_ = 0;
   u64 held_ = 0;
-  u64 first_index_ = 0;  // of the oldest row
+  u64 first_index_ = 0;  // log index of the oldest cached entry
   u64 count_ = 0;
   u64 first_row_ = 0;
   LogIndex durable_;
   std::vector<Row> rows_;         // a ring; its size is a power of two
-  std::vector<std::byte> bytes_;  // a ring, in which no payload is split
+  std::vector<std::byte> bytes_;  // ring buffer; each payload is contiguous
   SNOWFLK_STATE(budget_, held_, first_index_, count_, first_row_, durable_, rows_, bytes_);
 };
 

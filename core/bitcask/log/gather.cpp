@@ -1,4 +1,3 @@
-// Gathers changes, and gives a batch its share of them.
 #include "core/bitcask/log/gather.hpp"
 
 #include <algorithm>
@@ -33,8 +32,8 @@ void Gather::truncate(LogIndex from, bool recorded, u64 ticket) {
     const std::size_t kept = from.value <= first_index_ ? 0 : from.value - first_index_;
     u64 bytes = 0;
     for (std::size_t i = 0; i < kept; ++i) bytes += align_up(entries_[i].size, kPayloadAlign);
-    // The ticket of a dropped entry becomes durable together with the truncation: a crash before
-    // that loses both changes.
+    // The truncation inherits the ticket of the first dropped entry, so that this ticket is not
+    // reported durable before the truncation is.
     undone = tickets_[kept];
     entries_.resize(kept);
     tickets_.resize(kept);
@@ -57,11 +56,11 @@ u64 Gather::first_ticket() const {
 }
 
 Gather::Portion Gather::portion(u64 load) const {
-  // Each proposal asks this, so the usual case must not walk the batch.
+  // Fast path: this runs for every proposal, so avoid iterating when everything fits.
   if (entry_load() + derived_load() <= load) return all();
   Portion portion;
   u64 taken = 0;
-  // If there are many derived records, half of the batch is theirs, so that neither kind starves.
+  // Reserve up to half of the batch for derived records, so that neither kind starves.
   const u64 entry_room = load - std::min(derived_load(), load / 2);
   for (const EntryRow& row : entries_) {
     const u64 payload = align_up(row.size, kPayloadAlign);

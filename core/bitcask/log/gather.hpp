@@ -1,6 +1,7 @@
-// Changes that wait for the next batch: entries, a truncation, derived records.
+// The group commit buffer: entries, a truncation and derived records waiting for the next batch.
 //
-// Owns copies of their bytes until a batch takes them. It keeps its memory when it is emptied.
+// It owns copies of their bytes, and reuses its memory from batch to batch. A ticket is the
+// sequence number by which the caller tracks a change's durability (see store.hpp).
 #pragma once
 
 #include <span>
@@ -15,12 +16,12 @@ namespace snowflk::bitcask {
 class Gather {
  public:
   void append(LogIndex index, const EntryRow& row, Bytes payload, u64 ticket);
-  /// Drops gathered entries from `from` on. `recorded`: earlier batches hold entries from there on,
-  /// so the next batch must record the truncation.
+  /// Drops the buffered entries at and after `from`. Set `recorded` if some of the truncated
+  /// entries were already written, so that the next batch must log the truncation.
   void truncate(LogIndex from, bool recorded, u64 ticket);
   void add_derived(LogIndex index, u32 sub, Bytes key, Bytes value);
 
-  /// Whether there are entries or a truncation, for which a batch must be written.
+  /// Whether entries or a truncation are buffered. Derived records alone do not force a write.
   [[nodiscard]] bool must_write() const { return !entries_.empty() || trunc_from_ != 0; }
   [[nodiscard]] bool has_derived() const { return !derived_.empty(); }
   /// The bytes that the entries, or the derived records, will take in a batch's body.
@@ -30,14 +31,13 @@ class Gather {
   [[nodiscard]] u64 derived_load() const {
     return derived_.size() * kDerivedRowBytes + records_.size();
   }
-  /// The first ticket that waits here; 0: none.
+  /// The ticket of the oldest buffered change; 0 if none.
   [[nodiscard]] u64 first_ticket() const;
   [[nodiscard]] u64 first_index() const { return entries_.empty() ? 0 : first_index_; }
   [[nodiscard]] u64 trunc_from() const { return trunc_from_; }
 
-  /// The oldest changes, as many as fit a batch whose body has `load` bytes. The first entry and
-  /// the first derived record are always among them, whatever their size, so neither waits for
-  /// ever.
+  /// The prefix of the buffer that goes into one batch. portion() limits it to `load` bytes, but
+  /// always includes the first entry and the first derived record, so oversized ones cannot starve.
   struct Portion {
     std::size_t entries = 0;
     u64 payload_bytes = 0;
@@ -47,10 +47,10 @@ class Gather {
   [[nodiscard]] Portion portion(u64 load) const;
   [[nodiscard]] Portion all() const;
   [[nodiscard]] BatchBody body(const Portion& portion) const;
-  /// Removes `portion` and the truncation, which a batch has taken.
+  /// Removes `portion` and the pending truncation, once they have been encoded into a batch.
   void taken(const Portion& portion);
 
-  /// The derived records that wait here. Borrowed until the next change.
+  /// The buffered derived records. Valid until the next modification.
   [[nodiscard]] std::span<const DerivedRow> derived() const { return derived_; }
 
  private:

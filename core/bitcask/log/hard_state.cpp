@@ -1,4 +1,3 @@
-// Writes the metadata.
 #include "core/bitcask/log/hard_state.hpp"
 
 #include <array>
@@ -15,8 +14,9 @@ void MetaWriter::start(const Meta& found, unsigned missing, Output out) {
   if (found.generation != 0) write(found, missing, out);
 }
 
-// The background lane puts this before the next manifest, and so before the next generation. That
-// lane does not wait for start(), so it first makes the found generation durable itself.
+// Uses the background queue, which orders the erasure before the next manifest and therefore before
+// the next generation. That queue is not ordered after the write in start(), so the recovered
+// generation is synced here too, before anything is erased.
 void MetaWriter::erase_next(unsigned hiding, Output out) {
   static constexpr std::array<std::byte, kMetaSlotBytes> kBlank{};
   if (hiding == 0) return;

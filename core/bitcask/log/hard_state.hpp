@@ -1,7 +1,7 @@
-// Writes the metadata: one generation at a time, into both files, through the log lane.
+// Persists the metadata (term, vote and manifest pointer) to both metadata files.
 //
-// Changes that arrive while a generation is in flight wait, and the next generation carries them
-// all. Owns the slot's bytes while they are being written.
+// One generation is in flight at a time, on the log's disk queue. Changes that arrive meanwhile are
+// batched into the next generation. The writer owns the buffer of the write in flight.
 #pragma once
 
 #include <vector>
@@ -15,18 +15,19 @@ namespace snowflk::bitcask {
 
 class MetaWriter {
  public:
-  /// Starts from the metadata that was found, and first writes it again: perhaps only one file
-  /// holds it, or only a cache. The next generation, found.generation + 1, waits until that is
-  /// durable. Otherwise a later start could not prove which generation is the newest
-  /// (docs/build-on/FORMAT.md). `missing`: the files that do not exist yet, as bits.
+  /// Starts from the recovered metadata and first rewrites it, because it may be in only one file
+  /// or only in the page cache. The next generation waits for that write; otherwise a later
+  /// recovery could not prove which generation is the newest (docs/build-on/FORMAT.md). `missing`
+  /// is a bitmask of the files that do not exist yet.
   void start(const Meta& found, unsigned missing, Output out);
-  /// Erases the next slot of the `hiding` files. It may hold a generation that never reached the
-  /// other file, and whose number and manifest are now used again. REQUIRES: right after start().
+  /// Zeroes the next slot of each file in the bitmask `hiding`. That slot was unreadable, and may
+  /// hold an unfinished generation whose number and manifest are about to be reused. REQUIRES:
+  /// called right after start().
   void erase_next(unsigned hiding, Output out);
 
   /// The content of the next generation. The setters below change it, and flush() writes it.
   [[nodiscard]] const Meta& wanted() const { return wanted_; }
-  /// `ticket`: the change's number; 0 if nobody waits for it.
+  /// `ticket` is the change's sequence number, or 0 if nothing waits for its durability.
   void set_hard_state(Term term, NodeId vote, u64 ticket);
   void set_manifest(u64 generation, u32 crc);
   void set_incarnation(Incarnation incarnation);
@@ -37,16 +38,16 @@ class MetaWriter {
   void flush(Output out);
   /// Writes the next generation even if nothing has changed. REQUIRES: at_rest().
   void write_again(Output out);
-  /// The log lane is done up to `up_to`. True if that made a generation durable.
+  /// Handles completed log writes through `up_to`. Returns true if a generation became durable.
   bool on_done(u64 up_to);
-  /// Whether operation `sequence` of the log lane was issued here.
+  /// Whether this object issued operation `sequence` on the log's disk queue.
   [[nodiscard]] bool owns(u64 sequence) const;
 
   /// Whether all changes are durable.
   [[nodiscard]] bool at_rest() const { return !dirty_ && first_operation_ == 0; }
   /// The newest durable generation.
   [[nodiscard]] const Meta& durable() const { return durable_; }
-  /// The first ticket whose change is not durable; 0: none.
+  /// The ticket of the oldest change that is not yet durable; 0 if none.
   [[nodiscard]] u64 first_waiting_ticket() const;
 
  private:
@@ -59,7 +60,7 @@ class MetaWriter {
   bool dirty_ = false;
   u64 dirty_ticket_ = 0;  // the first change that is not in flight yet; 0: none
   u64 flying_ticket_ = 0;
-  u64 first_operation_ = 0;  // of the generation in flight; 0: none
+  u64 first_operation_ = 0;  // first disk operation of the write in flight; 0 if none
   u64 last_operation_ = 0;
   std::vector<std::byte> slot_;
   SNOWFLK_STATE(durable_, flying_, wanted_, dirty_, dirty_ticket_, flying_ticket_, first_operation_,

@@ -5,7 +5,7 @@
 namespace snowflk::bitcask {
 
 void LogEndWriter::start(bool exists, u64 slot) {
-  exists_ = name_is_durable_ = exists;  // Every start syncs the directory.
+  exists_ = name_is_durable_ = exists;  // Startup always syncs the directory.
   slot_ = slot;
 }
 

@@ -1,4 +1,4 @@
-// Keeps the file LOG_END (format/log_end.hpp) up to date, through the background lane.
+// Keeps the LOG_END file (format/log_end.hpp) up to date, using the background disk queue.
 //
 // A record may lag behind the log, but never names a batch that is not durable. Only a shutdown
 // waits for it. The file is overwritten in place, so it needs no free space once it exists.
@@ -13,32 +13,32 @@ namespace snowflk::bitcask {
 
 class LogEndWriter {
  public:
-  /// The time between two records under load, and between two attempts on a full disk.
+  /// The interval between updates under load, and between retries on a full disk.
   static constexpr Duration kInterval = seconds(1);
 
-  /// `exists`: the file is there, with its full size. `slot`: the one to write first.
+  /// `exists`: the file is present with its full size. `slot`: the slot to write first.
   void start(bool exists, u64 slot);
   /// REQUIRES: the batch is durable.
   void advance(const LogEndRecord& record) { wanted_ = record; }
   /// The argument of the last advance().
   [[nodiscard]] const LogEndRecord& wanted() const { return wanted_; }
-  /// From now on every record is urgent. If the disk was full, it is tried once more.
+  /// Prepares for shutdown: updates are no longer delayed, and one that hit a full disk is retried.
   void close();
   [[nodiscard]] bool is_closing() const { return closing_; }
 
-  /// Starts a write if one is due. `idle`: no batch is expected soon, so the record is urgent.
+  /// Starts a write if one is due. If the log is `idle`, does not wait for `kInterval`.
   void flush(Instant now, bool idle, Output out);
   [[nodiscard]] Instant deadline() const { return !busy() && is_behind() ? next_at_ : kNever; }
   /// Whether wanted() is durable in the file, or the disk has no space for it.
   [[nodiscard]] bool is_settled() const { return !busy() && (!is_behind() || refused_); }
 
-  /// The background lane is done up to `up_to`.
+  /// Handles the completion of background disk operations through sequence number `up_to`.
   void on_done(u64 up_to, Output out);
   [[nodiscard]] bool owns(u64 sequence) const {
     return first_operation_ <= sequence && sequence <= last_operation_;
   }
-  /// The disk had no space: for a new file, or because it copies on write. The next attempt
-  /// rewrites the whole slot. REQUIRES: owns(sequence).
+  /// Handles ENOSPC from creating the file, or from overwriting it on a copy-on-write file system.
+  /// The next attempt rewrites the whole slot. REQUIRES: owns(sequence).
   void on_no_space(u64 sequence, Output out);
 
  private:
@@ -52,7 +52,7 @@ class LogEndWriter {
   u64 slot_ = 0;
   bool exists_ = false;
   bool name_is_durable_ = false;
-  bool refused_ = false;  // the latest attempt
+  bool refused_ = false;  // the last attempt failed for lack of space
   bool closing_ = false;
   Instant next_at_;
   u64 first_operation_ = 0;

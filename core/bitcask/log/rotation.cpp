@@ -1,4 +1,3 @@
-// The steps in which a segment is made.
 #include "core/bitcask/log/rotation.hpp"
 
 #include <algorithm>
@@ -53,7 +52,7 @@ void Rotation::begin(RotationStep step, Output out) {
   }
 }
 
-// Issues the only operation of this step. If the disk is full it is refused, and tried again later.
+// Issues the current step's Create. If the disk is full, flush() retries it later.
 void Rotation::create_next(Output out) {
   lacks_space_ = false;
   retry_at_.reset();
@@ -158,8 +157,7 @@ void Rotation::on_meta_durable(const MetaWriter& meta, Output out) {
   remove_files(out);
 }
 
-// Removes files that no manifest lists, and doomed segments. If a crash undoes that, the next start
-// removes them.
+// Unlinks stale files and obsolete segments. If a crash undoes that, the next startup repeats it.
 void Rotation::remove_files(Output out) {
   removes_later_ = false;
   const auto stays = [&](FileId file) {
@@ -184,8 +182,9 @@ void Rotation::remove_files(Output out) {
     unlink({FileKind::segment, row.segment});
     removals_.push_back({.segment = row.segment, .unlinked_by = ignorable_.back()});
   }
-  // A segment stays listed until its removal is durable: an unlisted one with a batch is
-  // corruption. Without snapshots, the next start does this.
+  // A segment stays in the manifest until its unlink is durable, because recovery treats an
+  // unlisted segment with data as corruption. If there is no snapshot, the next startup drops the
+  // row.
   const auto waits = [](const Removal& removal) { return removal.synced_by == 0; };
   if (manifest_.snapshot == LogIndex{} || std::ranges::none_of(removals_, waits)) return;
   const u64 synced_by = out.disk.issue(Lane::background, SyncDirectory{});
@@ -195,7 +194,7 @@ void Rotation::remove_files(Output out) {
 }
 
 bool Rotation::on_refused(u64 sequence, DiskError error, Output out) {
-  // A segment that is still there stays listed, and its removal is tried again later.
+  // If a segment's unlink failed, keep it in the manifest and retry later.
   std::erase_if(removals_, [&](const Removal& one) { return one.unlinked_by == sequence; });
   if (std::erase(ignorable_, sequence) != 0) return true;
   const bool creating = step_ == RotationStep::creating_meta ||

@@ -1,10 +1,12 @@
-// Makes the next segment before it is needed. The file is created, its header is synced, a durable
-// manifest lists it, and the metadata names that manifest; only then may a batch go into it. Also
-// makes other changes of the manifest, one at a time.
+// Prepares the next log segment ahead of time, and serialises all manifest updates.
 //
-// Each step waits until the one before it is done. All steps use the background lane, except for
-// the metadata. When the disk is full, it tries again later. Until then, batches go into the
-// current segment as long as they fit.
+// Batches may go into a segment only after these steps, each of which waits for the previous one:
+// create the file, sync its header, write a manifest that lists it, and point the metadata at that
+// manifest. Recovery can therefore treat a missing listed segment, or data in an unlisted one, as
+// corruption.
+//
+// Everything but the metadata write uses the background disk queue. On a full disk the step is
+// retried later, and batches continue to go into the current segment while they fit.
 #pragma once
 
 #include <optional>
@@ -25,11 +27,11 @@ enum class RotationStep : u8 {
   idle,
   creating_meta,  // only if a metadata file is missing
   creating_segment,
-  writing_segment,  // header, sync, directory
+  writing_segment,  // write the header, sync the file and the directory
   creating_manifest,
-  writing_manifest,   // bytes, sync
-  renaming_manifest,  // rename, directory
-  naming_manifest,    // the metadata's generation
+  writing_manifest,   // write and sync under a temporary name
+  renaming_manifest,  // rename, then sync the directory
+  naming_manifest,    // point the metadata at the new manifest
 };
 
 class Rotation {
@@ -39,27 +41,27 @@ class Rotation {
   /// Starts from the current manifest (generation 0: none). `next_segment`: the first unused id.
   void start(Manifest&& manifest, u64 next_segment);
 
-  /// Begins to make a segment. `missing_meta`: metadata files to make first, as bits.
+  /// Starts creating a segment. `missing_meta` is a bitmask of metadata files to create first.
   /// REQUIRES: can_make().
   void make(const SegmentHeader& header, u64 base_index, unsigned missing_meta, Output out);
-  /// Falls back to a segment of `bytes` if the disk has no room for the one that make() has begun.
+  /// Sets a smaller size to fall back to if the segment being created does not fit on the disk.
   void settle_for(u64 bytes) { least_bytes_ = bytes; }
-  /// Metadata files to make before the next edit, as bits.
+  /// Sets the bitmask of metadata files to create before the next edit().
   void set_missing_meta(unsigned missing) { missing_meta_ = missing; }
-  /// A segment is made only if the disk has so many bytes more.
+  /// Sets how many bytes must remain free after a segment is created.
   void set_headroom(u64 bytes) { headroom_ = bytes; }
-  /// Whether nothing is under way, and no segment is ready.
+  /// Whether no update is in progress and no spare segment exists.
   [[nodiscard]] bool can_make() const { return step_ == RotationStep::idle && !ready(); }
-  /// Whether a segment may be used.
+  /// Whether a spare segment is ready for use.
   [[nodiscard]] bool ready() const { return spare_.has_value(); }
-  /// Hands over the segment that is ready. REQUIRES: ready().
+  /// Returns the spare segment and gives up ownership of it. REQUIRES: ready().
   SegmentHeader take();
 
-  /// The current manifest, or the next one while it is made.
+  /// The latest manifest, which may not be durable yet.
   [[nodiscard]] const Manifest& manifest() const { return manifest_; }
 
-  /// Begins to write the manifest that change(manifest) makes of the current one. Doomed
-  /// segments and stale files are removed when it has taken effect. REQUIRES: can_edit().
+  /// Applies change(manifest) and starts writing the result. Obsolete segments and stale files are
+  /// removed once it has taken effect. REQUIRES: can_edit().
   template <class Change>
   void edit(Change&& change, Output out) {
     SNOWFLK_ASSERT(can_edit());
@@ -68,51 +70,50 @@ class Rotation {
     if (missing_meta_ != 0) return begin(RotationStep::creating_meta, out);
     write_next_manifest(out);
   }
-  /// An edit may make room. So a segment that waits for room gives way to it, and is made later.
+  /// An edit may free disk space, so it can preempt a segment creation that is waiting for space.
   [[nodiscard]] bool can_edit() const {
     return step_ == RotationStep::idle || (step_ == RotationStep::creating_segment && lacks_space_);
   }
 
   [[nodiscard]] RotationStep step() const { return step_; }
-  /// A number for a new segment, merged file or hint. It is used up.
+  /// Allocates a file number for a segment, merged file or hint file.
   u64 take_number() { return next_segment_++; }
   [[nodiscard]] u64 next_segment() const { return next_segment_; }
 
-  /// The background lane is done up to `up_to`.
+  /// Handles the completion of background disk operations through sequence number `up_to`.
   void on_done(u64 up_to, MetaWriter& meta, Output out);
-  /// A generation of metadata has become durable.
+  /// Called whenever a metadata generation becomes durable.
   void on_meta_durable(const MetaWriter& meta, Output out);
-  /// True if the error is handled here: a full disk, or a removal that does not matter. False: the
-  /// store fails.
+  /// Handles a failed disk operation. Returns true if it is recoverable (a create on a full disk,
+  /// or an unlink), and false otherwise.
   bool on_refused(u64 sequence, DiskError error, Output out);
-  /// Tries again when it is time.
+  /// Removes discarded files, and retries a failed create when it is due.
   void flush(Instant now, Output out);
   [[nodiscard]] Instant deadline() const;
   [[nodiscard]] bool lacks_space() const { return lacks_space_; }
-  /// There may be room: the next flush() tries again.
+  /// Makes the next flush() retry immediately, because space may have been freed.
   void retry() {
     if (lacks_space_) retry_at_ = Instant{0};
   }
 
-  /// `segment` holds nothing that counts: the next manifest marks it as doomed, and then it is
-  /// removed.
+  /// Marks `segment` obsolete in the next manifest. Its file is removed once that takes effect.
   void doom(u64 segment);
-  /// `file` is not listed anywhere: it is removed once the next manifest takes effect.
+  /// Schedules an unreferenced file for removal once the next manifest takes effect.
   void add_stale(FileId file);
-  /// `file` was never listed: it is removed as soon as nothing else is under way.
+  /// Schedules a file that no manifest ever listed for removal as soon as no update is in progress.
   void discard(FileId file) {
     add_stale(file);
     removes_later_ = true;
   }
-  /// None of `files` is removed before the next call. They are ascending.
+  /// Pins `files` against removal, replacing the previous set. REQUIRES: `files` is sorted.
   void hold(std::vector<FileId> files) {
     removes_later_ = removes_later_ || withholds_;
     withholds_ = false;
     held_ = std::move(files);
   }
-  /// Whether a file is there only because it is held.
+  /// Whether a pin is delaying the removal of an obsolete file.
   [[nodiscard]] bool withholds() const { return withholds_; }
-  /// Drops rows of doomed segments whose file is gone, as `gone(segment)` says.
+  /// Drops the manifest rows of obsolete segments for which gone(segment) reports the file deleted.
   template <class Gone>
   void forget_doomed(Gone&& gone) {
     std::erase_if(manifest_.segments,
@@ -123,7 +124,7 @@ class Rotation {
   struct Removal {
     u64 segment = 0;
     u64 unlinked_by = 0;
-    u64 synced_by = 0;  // the operation that makes it durable; 0: none was issued
+    u64 synced_by = 0;  // the directory sync after the unlink; 0 if not issued yet
     bool durable = false;
     SNOWFLK_STATE(segment, unlinked_by, synced_by, durable);
   };
@@ -140,15 +141,15 @@ class Rotation {
 
   RotationStep step_ = RotationStep::idle;
   unsigned missing_meta_ = 0;
-  Manifest manifest_;  // the current one, or the next one while it is made
+  Manifest manifest_;  // the latest manifest; may not be durable yet
   u64 next_segment_ = 1;
-  SegmentHeader header_;  // of the segment that is made
+  SegmentHeader header_;  // header of the segment being created
   std::optional<SegmentHeader> spare_;
   u64 least_bytes_ = 0;
   u64 base_index_ = 0;
-  u64 waits_for_ = 0;         // the last operation of this step
-  bool lacks_space_ = false;  // the step's Create was refused
-  bool making_ = false;       // a segment is made; else the manifest alone changes
+  u64 waits_for_ = 0;         // last disk operation of the current step
+  bool lacks_space_ = false;  // the step's Create failed on a full disk
+  bool making_ = false;       // creating a segment, not just editing the manifest
   std::optional<Instant> retry_at_;
   std::vector<std::byte> header_bytes_;
   std::vector<std::byte> manifest_bytes_;
@@ -156,10 +157,10 @@ class Rotation {
   u64 headroom_ = 0;
   std::vector<FileId> held_;
   bool withholds_ = false;
-  bool removes_later_ = false;     // files wait for their removal
-  bool oversized_ = false;         // the new segment was created with the headroom
-  std::vector<Removal> removals_;  // of doomed segments that are still listed
-  std::vector<u64> ignorable_;     // removals: it does not matter whether they succeed
+  bool removes_later_ = false;     // files are waiting to be removed
+  bool oversized_ = false;         // created with extra headroom; must be recreated
+  std::vector<Removal> removals_;  // unlinked segments that are still in the manifest
+  std::vector<u64> ignorable_;     // in-flight unlinks, whose failure is harmless
   SNOWFLK_STATE(step_, manifest_, next_segment_, header_, making_, spare_, least_bytes_,
                 base_index_, missing_meta_, waits_for_, lacks_space_, retry_at_, header_bytes_,
                 manifest_bytes_, stale_, headroom_, oversized_, held_, withholds_, removes_later_,

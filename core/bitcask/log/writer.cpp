@@ -1,4 +1,3 @@
-// Makes batches from gathered changes, and writes them.
 #include "core/bitcask/log/writer.hpp"
 
 #include <algorithm>

@@ -1,7 +1,9 @@
-// Makes batches from gathered changes and writes them, one at a time, into the current segment.
+// The log writer, which implements group commit. While one batch is being written and synced, new
+// changes accumulate in a buffer and form the next batch.
 //
-// Owns the order of the log on disk: incarnation, sequence, chain, and where the next batch goes.
-// The bytes of the batch in flight stay in place until it is done.
+// At most one batch is in flight, so the presence of a batch on disk proves that its predecessor
+// was durable. Recovery relies on this to tell torn writes from corruption. The writer assigns
+// sequence numbers, hash chain values and offsets, and owns the buffer of the batch in flight.
 #pragma once
 
 #include <vector>
@@ -16,7 +18,7 @@
 
 namespace snowflk::bitcask {
 
-/// What a batch records besides its entries.
+/// The Raft state that is stored in each batch header.
 struct BatchContext {
   Term term;
   NodeId vote;
@@ -25,14 +27,14 @@ struct BatchContext {
 
 /// The batch in flight.
 struct Flight {
-  u64 sequence = 0;  // 0: none
-  u64 offset = 0;    // in the segment
+  u64 sequence = 0;  // 0 if no batch is in flight
+  u64 offset = 0;    // offset in the segment
   u64 last_operation = 0;
   u64 first_operation = 0;
-  u64 first_ticket = 0;  // 0: no change in it has a ticket
+  u64 first_ticket = 0;  // ticket of the batch's oldest change; 0 if none
   u64 first_index = 0;
   u32 count = 0;
-  u64 valid_last = 0;  // once it is durable, so are all entries up to this one
+  u64 valid_last = 0;  // the durable log index once this batch is synced
   bool witness = false;
   std::vector<DerivedDurable> derived;
   SNOWFLK_STATE(sequence, offset, last_operation, first_operation, first_ticket, first_index, count,
@@ -41,12 +43,12 @@ struct Flight {
 
 class Writer {
  public:
-  /// Begins an incarnation, in its first segment. `load_max`: the most bytes that a batch's
-  /// body gathers, unless a single change is larger.
+  /// Starts writing into the first segment of an incarnation. `load_max` limits the body size of a
+  /// batch, unless a single change is larger.
   void start(const SegmentHeader& segment, u64 load_max);
   /// Further batches go into `segment`. REQUIRES: nothing in flight.
   void rotate(const SegmentHeader& segment);
-  /// No further batch fits into the segment. Even without changes, a witness begins the next one.
+  /// Marks the segment as full. If the log is idle, a sync marker will start the next segment.
   void seal() {
     position_ = segment_.bytes;
     last_was_witness_ = false;
@@ -60,38 +62,39 @@ class Writer {
   [[nodiscard]] const SegmentHeader& segment() const { return segment_; }
   [[nodiscard]] u32 seed() const { return seed_; }
   [[nodiscard]] u64 position() const { return position_; }
-  /// Whether no later batch proves yet that the last one became durable.
+  /// Whether the last batch still lacks a successor on disk that proves it durable.
   [[nodiscard]] bool unwitnessed() const { return sequence_ != 0 && !last_was_witness_; }
-  /// What a segment that begins now follows. REQUIRES: nothing in flight.
+  /// The current end of the log, as the starting point of a new segment. REQUIRES: nothing in
+  /// flight.
   [[nodiscard]] LogStart log_so_far() const {
     return {.incarnation = segment_.incarnation,
             .sequence = sequence_,
             .chain = chain_,
             .last_index = written_last_};
   }
-  /// The last batch that is durable; it counts within the incarnation.
+  /// The sequence number of this incarnation's last durable batch.
   [[nodiscard]] u64 durable_batch() const { return durable_; }
-  /// The last index that is in a batch and was not truncated by a later one.
+  /// The last log index according to the batches written so far.
   [[nodiscard]] LogIndex written_last() const { return written_last_; }
 
-  /// Whether the rest of the segment has room for a batch with `body_bytes`.
+  /// Whether a batch with a body of `body_bytes` fits into the rest of the segment.
   [[nodiscard]] bool fits(u64 body_bytes) const;
-  /// The size of the next batch's body, if a payload of `more` bytes were gathered too.
+  /// The body size of the next batch if a payload of `more` bytes were added.
   [[nodiscard]] u64 next_body(u64 more) const;
 
-  /// Writes a batch of the gathered changes. REQUIRES: nothing in flight; fits(next_body(0)).
+  /// Writes and syncs the next batch. REQUIRES: nothing in flight; fits(next_body(0)).
   void write(const BatchContext& context, Output out);
-  /// Writes the first batch of the incarnation. It holds all gathered changes, and names the last
-  /// batch that is kept of earlier incarnations.
+  /// Writes the recovery batch, the first after a restart. It holds all buffered changes, and
+  /// points to (`kept`, `kept_sequence`), the last batch that recovery retained.
   void write_rehome(const BatchContext& context, Incarnation kept, u64 kept_sequence, Output out);
-  /// Writes an empty batch, which proves that the one before is durable.
+  /// Writes a sync marker: an empty batch that proves the previous batch durable.
   void write_witness(const BatchContext& context, Output out);
 
-  /// Whether the batch in flight is durable once the log lane is done up to `up_to`. flight()
-  /// describes it until land().
+  /// Whether the disk completions through `up_to` make the batch in flight durable. `flight()`
+  /// stays valid until `land()` is called.
   [[nodiscard]] bool landed(u64 up_to) const;
   void land();
-  /// Entries from `from` on are gone.
+  /// Removes the entries at and after `from`.
   void truncate(LogIndex from, u64 ticket);
   [[nodiscard]] bool owns(u64 sequence) const;
 
@@ -107,8 +110,8 @@ class Writer {
   SegmentHeader segment_;
   u32 seed_ = 0;
   u64 position_ = 0;
-  u64 sequence_ = 0;  // of the last batch written
-  u64 durable_ = 0;   // of the last batch that is durable
+  u64 sequence_ = 0;  // last batch written
+  u64 durable_ = 0;   // last durable batch
   u64 chain_ = 0;
   u64 load_max_ = 0;
   u64 payloads_at_ = 0;
@@ -116,7 +119,7 @@ class Writer {
   LogIndex written_last_;
   Gather gather_;
   Flight flight_;
-  std::vector<std::byte> bytes_;  // of the batch in flight
+  std::vector<std::byte> bytes_;  // buffer of the batch in flight
   SNOWFLK_STATE(segment_, seed_, position_, sequence_, durable_, chain_, load_max_, payloads_at_,
                 last_was_witness_, written_last_, gather_, flight_, bytes_);
 };

@@ -1,4 +1,4 @@
-// Builds the log from the batches that count. Each one truncates, then appends.
+// Rebuilds the Raft log by replaying the retained batches. Each batch truncates, then appends.
 #include <algorithm>
 
 #include "core/base/assert.hpp"
@@ -73,7 +73,7 @@ class Builder {
 
   void truncate(u64 from, bool tail) {
     if (from > out_.last_index().value) return;
-    // The batches that were compacted may have held entries that this one has replaced.
+    // The truncation may reach back into entries of batches that have been compacted.
     out_.floor = std::min(out_.floor, LogIndex{from - 1});
     const u64 left = from - 1 - out_.floor.value;
     if (left < out_.entries.size()) out_.entries.resize(left);
@@ -87,11 +87,11 @@ class Builder {
     if (tail) out_.trunc_from = from;
   }
 
-  /// Entries up to the floor may have been written again after it.
+  /// Drops replayed entries at or below the compaction point. A truncation can cause them to recur.
   void drop_compacted() {
     const u64 count = compacted_ - out_.floor;
     if (count == 0) return;
-    SNOWFLK_ASSERT(count <= out_.places.size());  // They were committed, and so witnessed.
+    SNOWFLK_ASSERT(count <= out_.places.size());  // Committed entries are proven durable.
     const auto drop = [&](auto& from) {
       from.erase(from.begin(), from.begin() + static_cast<std::ptrdiff_t>(count));
     };

@@ -1,4 +1,4 @@
-// The table, and the proof that exactly one row covers each case.
+// The recovery decision table, with a compile-time check that exactly one row covers each case.
 #include "core/bitcask/recovery/classify.hpp"
 
 #include <array>
@@ -11,7 +11,7 @@ namespace {
 
 using enum Standing;
 
-// A set of values of one of the enums, as bits.
+// A bitset of enum values.
 template <class Enum>
 struct Any {
   u8 bits = 0;
@@ -59,17 +59,17 @@ constexpr std::array<Row, 12> kRows{{
     {{dead, unwitnessed}, {kBlank}, {kEmpty}, Verdict::end, "nothing-was-written-here"},
 
     {{witnessed, unwitnessed}, {kBoth}, {kIntact}, Verdict::ok, "intact"},
-    // The good head unit proves every other unit. The bad one is not repaired: the next rehome
-    // writes the entries of an unwitnessed batch again, and a witnessed batch stays as it is.
+    // One intact header copy verifies all other sectors, so the bad copy is not repaired. If the
+    // batch is not proven durable, the recovery batch rewrites its entries anyway.
     {{witnessed}, {kOne}, {kIntact}, Verdict::ok, "intact-one-head-lost"},
     {{unwitnessed}, {kOne}, {kIntact}, Verdict::ok, "intact-one-head-missing"},
 
-    // Another batch proves that this one was durable. So any damage is rot, even if it is all zero.
+    // The batch is proven durable, so any damage is corruption, even zeroed sectors.
     {{witnessed}, {kBoth, kOne}, {kUnwritten}, Verdict::rotten, "witnessed-but-blank"},
     {{witnessed}, {kBoth, kOne}, {kRotten}, Verdict::rotten, "witnessed-but-rotten"},
     {{witnessed}, {kBlank, kGarbage}, {kEmpty, kUnknown}, Verdict::rotten, rules::kWitnessedLost},
 
-    // Nothing says that it was durable.
+    // The batch is not proven durable, so zeroed sectors indicate a torn write.
     {{unwitnessed}, {kBoth, kOne}, {kUnwritten}, Verdict::torn, "cut-off-while-written"},
     {{unwitnessed}, {kBoth, kOne}, {kRotten}, Verdict::rotten, "neither-old-nor-new"},
     {{unwitnessed}, {kBlank}, {kUnknown}, Verdict::torn, "head-never-written"},

@@ -1,7 +1,9 @@
-// The table that tells a torn write from rot. Recovery and `snowflk inspect` both use it.
+// The decision table that distinguishes torn writes from corruption ("rotten"). Both recovery and
+// `snowflk inspect` use it.
 //
-// A piece of a segment is a batch, or a hole where one should be. Three things choose exactly one
-// row for it: its head units, its body, and its standing.
+// A segment is divided into regions, each a batch or a gap with no readable batch. Three inputs
+// select exactly one row for a region: the state of its header and trailer, the state of its body,
+// and whether the rest of the log proves that it was durable ("witnessed").
 #pragma once
 
 #include <span>
@@ -12,31 +14,31 @@
 
 namespace snowflk::bitcask {
 
-/// What the rest of the log proves about a piece.
+/// What the rest of the log proves about the durability of a region.
 enum class Standing : u8 {
-  dead,         // beyond what a later incarnation kept, or after a batch that is dropped
-  witnessed,    // a later batch, or a later incarnation, says that it was durable
-  unwitnessed,  // nothing says so: perhaps its sync never ended
+  dead,         // discarded by an earlier recovery, or located after a torn batch
+  witnessed,    // proven durable, for example by a later batch
+  unwitnessed,  // not proven durable; its sync may never have completed
 };
 enum class HeadState : u8 {
-  both,     // header and trailer are good
-  one,      // only one of them is good
-  blank,    // neither is good; the header's place is all zero
-  garbage,  // neither is good; the header's place holds other bytes
+  both,     // header and trailer are intact
+  one,      // only one of header and trailer is intact
+  blank,    // neither is intact; the header sector is all zero
+  garbage,  // neither is intact; the header sector is not all zero
 };
 enum class PieceBody : u8 {
   intact,
-  unwritten,  // every unit that is wrong is still zero
-  rotten,     // some unit is neither what was written nor zero, or the tables contradict themselves
-  empty,      // no head, and only zeros up to the next batch or the end
-  unknown,    // no head, and some bytes that are not zero
+  unwritten,  // every bad sector is all zero
+  rotten,     // corrupt: a bad sector is not all zero, or the tables are inconsistent
+  empty,      // no header, and only zeros up to the next batch or the end of the file
+  unknown,    // no header, and some nonzero bytes
 };
 enum class Verdict : u8 {
   ok,      // part of the log
   end,     // nothing was ever written here
-  torn,    // cut off before it was durable: dropped
-  rotten,  // durable data is damaged, or no crash explains the damage: never dropped
-  dead,    // no part of the log, whatever it holds
+  torn,    // interrupted before it was durable; discarded
+  rotten,  // corrupt: it was durable, or no crash explains the damage; never discarded
+  dead,    // not part of the log, regardless of its contents
 };
 
 SNOWFLK_NAMES(Standing, dead, witnessed, unwitnessed);
@@ -46,11 +48,11 @@ SNOWFLK_NAMES(Verdict, ok, end, torn, rotten, dead);
 
 struct Classification {
   Verdict verdict = Verdict::rotten;
-  std::string_view rule;  // the row's name
+  std::string_view rule;  // name of the matching table row
 };
 
-/// Whether a piece can have this head and this body. `empty` and `unknown` are for pieces without a
-/// good head unit, and a piece that begins with garbage is not empty.
+/// Whether a scan can produce this combination. `empty` and `unknown` apply only to regions without
+/// an intact header or trailer, and a region that starts with garbage is not empty.
 [[nodiscard]] constexpr bool can_be(HeadState head, PieceBody body) {
   const bool headless = head == HeadState::blank || head == HeadState::garbage;
   if (headless) {
@@ -63,9 +65,9 @@ struct Classification {
 Classification classify(Standing standing, HeadState head, PieceBody body);
 
 namespace rules {
-/// For one piece: a batch is missing, although the log proves that it was durable.
+/// A batch that is proven durable is missing.
 inline constexpr std::string_view kWitnessedLost = "witnessed-but-lost";
-// For the log as a whole: the names of its other kinds of damage.
+// Names of the other kinds of corruption, which concern the log as a whole.
 inline constexpr std::string_view kSegmentMissing = "listed-segment-missing";
 inline constexpr std::string_view kSegmentSize = "segment-has-another-size";
 inline constexpr std::string_view kSegmentHeader = "segment-header-lost";
@@ -79,7 +81,7 @@ inline constexpr std::string_view kGap = "gap-in-the-log";
 inline constexpr std::string_view kCommitFloor = "committed-entry-missing";
 inline constexpr std::string_view kTwoVotes = "two-votes-in-a-term";
 inline constexpr std::string_view kReadBack = "read-back-differs";
-/// No file shows this damage: the other members have another state
+/// The files are intact, but the state has diverged from the other members'
 /// (core/node/audit/comparison.hpp).
 inline constexpr std::string_view kStateDiffers = "state-differs";
 }  // namespace rules

@@ -40,7 +40,7 @@ bool DamagedBatch::is_doubted() const {
   return std::ranges::binary_search(doubted_, next_ * kEntryRowBytes / kUnitBytes);
 }
 
-/// Whether the payload has the checksum that its row names.
+/// Copies the current entry's payload, and returns whether it matches the CRC in the entry table.
 bool DamagedBatch::is_intact(std::vector<std::byte>& payload) const {
   const EntryRow found = row();
   if (found.kind == 0 || !fits(found)) return false;
@@ -50,7 +50,7 @@ bool DamagedBatch::is_intact(std::vector<std::byte>& payload) const {
   return crc32c(payload) == found.crc;
 }
 
-/// Also restores the zeros in the row and after the payload.
+/// Moves to the next entry, after zeroing the current entry's reserved fields and padding.
 void DamagedBatch::advance() {
   const EntryRow found = row();
   SNOWFLK_ASSERT(fits(found));
@@ -95,8 +95,8 @@ bool DamagedBatch::seal() {
   const Bytes checksums = bytes().subspan(kUnitBytes, table_at_ - kUnitBytes);
   const std::vector<std::byte> before{checksums.begin(), checksums.end()};
   seal_again(body_bytes_, extent_.seed, bytes_);
-  // The head has CRCs of CRCs, in which two flipped bits of the body can cancel out. So checksums
-  // that agree with the head were intact, and must not have changed.
+  // The header holds CRCs of CRCs, in which two bit flips in the body can cancel out. So a checksum
+  // sector whose CRC is unchanged must also be unchanged byte for byte.
   for (u64 at = 0; at < before.size(); at += kUnitBytes) {
     const Bytes old = Bytes{before}.subspan(at, kUnitBytes);
     const Bytes anew = checksums.subspan(at, kUnitBytes);

@@ -1,7 +1,7 @@
-// Puts a damaged batch together again, from what is left of it and from copies of its entries.
+// Reconstructs a corrupt batch from its intact parts and from peers' copies of its entries.
 //
-// One good head unit proves every byte of a batch. So a copy may come from anybody: the result
-// counts only if it has the checksums that the head unit names.
+// One intact header or trailer is enough to verify the whole batch. Copies can therefore come from
+// any peer: the result is accepted only if it matches the original checksums.
 #pragma once
 
 #include <optional>
@@ -11,14 +11,14 @@
 
 namespace snowflk::bitcask {
 
-/// A batch with a good head unit, as a scan has found it.
+/// The location of a scanned batch whose header or trailer is intact.
 struct BatchExtent {
   u64 segment = 0;
   u64 offset = 0;
   u64 bytes = 0;
   u32 seed = 0;
   u64 sequence = 0;
-  LogIndex first;  // of its entries
+  LogIndex first;  // index of the batch's first entry
   u32 count = 0;
   bool damaged = false;
   SNOWFLK_STATE(segment, offset, bytes, seed, sequence, first, count, damaged);
@@ -26,25 +26,27 @@ struct BatchExtent {
   [[nodiscard]] bool has(LogIndex index) const { return first <= index && index < first + count; }
 };
 
-/// Goes through the entries in their order. A copyable value.
+/// Repairs the entries of one batch in log order.
 class DamagedBatch {
  public:
-  /// `read`: what the disk has returned; any bytes are allowed. False: they are not that batch.
-  /// `doubts_rows`: rows of the entry table in damaged units are wanted too, and may be replaced.
+  /// Loads the untrusted bytes `read`. Returns false if they are not the batch at `extent`. With
+  /// `doubts_rows`, entry table rows in corrupt sectors are also fetched and may be replaced.
   bool open(const BatchExtent& extent, Bytes read, bool doubts_rows);
 
-  /// Goes on to the next entry for which a copy is wanted. Nothing: there is no more.
+  /// Advances to the next entry that must be fetched from a peer. Returns nullopt if none remains.
   std::optional<LogIndex> wanted();
-  /// Takes a copy of that entry. False: it is another entry.
+  /// Patches in a peer's copy of the current entry. Returns false if the copy does not match.
   bool take(const EntryRow& row, Bytes payload);
-  /// Keeps the entry as it is, because no peer has a copy. False: its payload is damaged.
+  /// Keeps the current entry unchanged, when no peer has it. Returns false if its payload is
+  /// corrupt.
   bool keep();
-  /// Whether bytes() are those that were written. REQUIRES: no entry is wanted.
+  /// Recomputes the checksums. Returns true if bytes() now matches the original batch. REQUIRES:
+  /// wanted() returned nullopt.
   bool seal();
   [[nodiscard]] Bytes bytes() const { return bytes_; }
 
-  /// For a peer: copies the payload of an entry, if that is intact. REQUIRES: right after open();
-  /// the batch has `index`.
+  /// Extracts entry `index` for a peer, if it is intact. REQUIRES: called right after open(); the
+  /// batch contains `index`.
   std::optional<EntryRow> copy(LogIndex index, std::vector<std::byte>& payload);
 
  private:
@@ -57,12 +59,12 @@ class DamagedBatch {
 
   BatchExtent extent_;
   std::vector<std::byte> bytes_;
-  std::vector<u64> doubted_;  // units of the entry table, ascending
+  std::vector<u64> doubted_;  // corrupt sectors of the entry table, ascending
   u64 table_at_ = 0;
   u64 payloads_end_ = 0;
   u64 body_bytes_ = 0;
-  u32 next_ = 0;  // of the entries
-  u64 at_ = 0;    // of its payload
+  u32 next_ = 0;  // position of the current entry in the batch
+  u64 at_ = 0;    // offset of the current entry's payload
   SNOWFLK_STATE(extent_, bytes_, doubted_, table_at_, payloads_end_, body_bytes_, next_, at_);
 };
 

@@ -1,5 +1,5 @@
-// Judges a log. Witnesses decide the standing of each piece, and the table gives its verdict. Then
-// sequence numbers and the chain must prove that no batch is missing or out of order.
+// Determines which regions are proven durable, classifies each with the decision table, and then
+// checks sequence numbers and the hash chain for missing or reordered batches.
 #include "core/bitcask/recovery/judge.hpp"
 
 #include <algorithm>
@@ -10,7 +10,7 @@
 namespace snowflk::bitcask {
 namespace {
 
-// The pieces of one incarnation, in order.
+// The contiguous range of regions written by one incarnation.
 struct Group {
   Incarnation incarnation;
   std::size_t begin = 0;
@@ -58,8 +58,7 @@ class Judge {
     }
   }
 
-  // A header with a valid checksum is true even if the batch's body is damaged: term, vote and
-  // commit were as it says.
+  // The term, vote and commit index in an intact header are valid even if the body is corrupt.
   void note_header(const BatchHeader& header) {
     groups_.back().witness = std::max(groups_.back().witness, header.durable_upto);
     out_.commit = std::max(out_.commit, header.commit);
@@ -72,8 +71,8 @@ class Judge {
     }
   }
 
-  // A hole takes the sequence number that follows the batch before it. If the next batch has that
-  // number, nothing is missing: the hole is the unused end of a segment.
+  // Assigns sequence numbers. A gap gets the number after the preceding batch. If the next batch
+  // has that same number, the gap is just the unused end of a segment, and gets 0.
   void number(const Group& group) {
     u64 next = begins_later(group) ? start_.sequence + 1 : 1;
     for (std::size_t at = group.begin; at < group.end; ++at) {
@@ -92,8 +91,8 @@ class Judge {
     }
   }
 
-  // The newest incarnation whose first batch is intact. That batch says which batches of earlier
-  // incarnations count.
+  // Returns the newest incarnation whose recovery batch is intact. That batch determines which
+  // batches of earlier incarnations are retained.
   [[nodiscard]] std::size_t newest_valid() const {
     for (std::size_t g = groups_.size(); g > 0; --g) {
       if (valid(g - 1)) return g - 1;
@@ -111,7 +110,7 @@ class Judge {
   [[nodiscard]] bool begins_later(const Group& group) const {
     return start_.sequence != 0 && group.incarnation == start_.incarnation;
   }
-  /// Whether the batch is before the log that is left.
+  /// Whether `batch` precedes the uncompacted part of the log.
   [[nodiscard]] bool is_compacted(const BatchId& batch) const {
     return batch <= BatchId{.incarnation = start_.incarnation, .sequence = start_.sequence};
   }
@@ -120,7 +119,7 @@ class Judge {
     bool dropped = false;
     for (std::size_t at = group.begin; at < group.end; ++at) {
       JudgedPiece& judged = out_.pieces[at];
-      if (dropped || judged.sequence == 0) continue;  // dead
+      if (dropped || judged.sequence == 0) continue;  // not part of the log
       judged.standing =
           judged.sequence <= group.witness ? Standing::witnessed : Standing::unwitnessed;
       judged.classification = classify(judged.standing, piece(at).head, piece(at).body);
@@ -132,7 +131,7 @@ class Judge {
     }
   }
 
-  // Follows each REHOME batch to the batch that it names, down to the first incarnation.
+  // Follows the back pointers of the recovery batches, from the newest incarnation to the oldest.
   void follow_kept(std::size_t live) {
     if (!valid(live)) return;
     std::vector<std::size_t> chain;  // groups, newest first
@@ -146,7 +145,7 @@ class Judge {
       g -= 1;
       judge_kept(groups_[g], kept.sequence);
       chain.push_back(g);
-      if (!valid(g)) break;  // its first batch is rotten, which is noted
+      if (!valid(g)) break;  // Its recovery batch is corrupt, which is reported separately.
       kept = named_by(groups_[g]);
     }
     for (std::size_t c = chain.size(); c > 0; --c) keep(groups_[chain[c - 1]]);
@@ -160,13 +159,13 @@ class Judge {
     return {.incarnation = {header.kept_incarnation}, .sequence = header.kept_sequence};
   }
 
-  // Everything after batch `upto` is dead, even a stray copy of an earlier batch. The start that
-  // named `upto` has ignored that copy too.
+  // Classifies an earlier incarnation. Everything after batch `upto` is ignored, even a stray copy
+  // of an earlier batch, just as it was by the recovery that chose `upto`.
   void judge_kept(const Group& group, u64 upto) {
     u64 last = 0;
     for (std::size_t at = group.begin; at < group.end && last < upto; ++at) {
       JudgedPiece& judged = out_.pieces[at];
-      if (judged.sequence == 0 || judged.sequence > upto) continue;  // dead
+      if (judged.sequence == 0 || judged.sequence > upto) continue;  // not part of the log
       judged.standing = Standing::witnessed;
       judged.classification = classify(judged.standing, piece(at).head, piece(at).body);
       last = judged.sequence;
@@ -230,7 +229,7 @@ class Judge {
     }
   }
 
-  // Adds the batches of a group that count, and checks their sequence and chain.
+  // Retains the valid batches of `group`, and verifies their sequence numbers and hash chain.
   void keep(const Group& group) {
     u64 expected = begins_later(group) ? start_.sequence + 1 : 1;
     u64 chain = start_.chain;

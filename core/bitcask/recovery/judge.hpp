@@ -1,8 +1,12 @@
-// Judges a whole log: finds which pieces of which segments count, from what the batches prove about
-// each other, and builds the log from them.
+// Analyses the scanned segments as a whole: decides which batches belong to the log, and rebuilds
+// the log from them.
 //
-// These are pure functions of scans. Recovery acts on their results, and `snowflk inspect` prints
-// them.
+// Each incarnation (one run of the node) starts with a recovery batch, which points to the last
+// batch retained from earlier incarnations. Following these pointers back from the newest
+// incarnation yields the log. The final batch may be intact but not proven durable; this "tail" is
+// rewritten at startup.
+//
+// These functions are pure. Recovery acts on their results, and `snowflk inspect` prints them.
 #pragma once
 
 #include <optional>
@@ -22,59 +26,59 @@
 
 namespace snowflk::bitcask {
 
-/// Where, and by which rule, the log is damaged.
+/// A corruption report: the location, and the rule (classify.hpp) that detected it.
 struct Rot {
   FileId file;
   u64 offset = 0;
   std::string_view rule;
-  std::string what;  // "batch 7 of incarnation 2 is witnessed, but lost"
-  u32 bytes = 0;     // of a record that was read back; else 0
+  std::string what;  // for example "batch 7 of incarnation 2 is damaged"
+  u32 bytes = 0;     // read length if a single record is corrupt; otherwise 0
   SNOWFLK_STATE(file, offset, rule, what, bytes);
 };
-/// The Rot that is reported for a directory whose data were dropped (data_drop.hpp).
+/// The report for a directory whose data was deliberately dropped (data_drop.hpp).
 Rot dropped_data();
-/// Describes `rot` in one sentence.
+/// Formats a corruption report as an error message.
 std::string sentence(const Rot& rot);
 
 struct JudgedPiece {
-  std::size_t segment = 0;  // in the scans
-  std::size_t piece = 0;    // in the segment's pieces
-  u64 sequence = 0;         // of the batch that is, or should be, there
+  std::size_t segment = 0;  // index into the scanned segments
+  std::size_t piece = 0;    // index into that segment's `pieces`
+  u64 sequence = 0;         // sequence number of the batch found or expected here
   Standing standing = Standing::dead;
   Classification classification;
 };
 
 struct LogJudgement {
-  std::vector<JudgedPiece> pieces;  // of all segments, in their order
-  std::vector<std::size_t> kept;    // those that count, in the order of the log
-  std::size_t witnessed_count = 0;  // of `kept`, from the front; the rest is the tail
-  BatchId witnessed;                // the last witnessed batch: what the next REHOME names
-  std::optional<Rot> rot;           // the first piece that is rotten, or out of sequence
-  Term term;                        // the highest that any batch carries
+  std::vector<JudgedPiece> pieces;  // the regions of all segments, in order
+  std::vector<std::size_t> kept;    // indexes of the retained batches, in log order
+  std::size_t witnessed_count = 0;  // length of the prefix of `kept` proven durable
+  BatchId witnessed;                // last batch proven durable
+  std::optional<Rot> rot;           // the first corrupt or out-of-sequence batch
+  Term term;                        // highest term in any batch header
   NodeId vote;                      // the vote in that term
   bool two_votes = false;           // batches carry different votes in that term
-  u64 commit = 0;                   // the highest that any batch carries
+  u64 commit = 0;                   // highest commit index in any batch header
 };
 
-/// `segments`: those of the log, in ascending order, grouped by incarnation. `start`: what came
-/// before the first of them. `witnessed`: a snapshot needs this batch and all before it, so they
-/// were durable.
+/// Classifies every region of `segments`, which must be in ascending order. `start` is the log
+/// state before the first segment. All batches up to `witnessed` are known to have been durable,
+/// from the manifest or from LOG_END.
 LogJudgement judge_log(std::span<const SegmentScan> segments, const LogStart& start = {},
                        const BatchId& witnessed = {});
 
-/// An entry of the unwitnessed tail, which will be written again.
+/// An entry that is not proven durable, and that the recovery batch will rewrite.
 struct TailEntry {
   EntryRow row;
-  u64 payload_at = 0;  // in the joined payloads of the tail's batches
+  u64 payload_at = 0;  // offset in the concatenated payloads of the tail
 };
-/// A range of a segment that holds the payloads of one batch of the tail.
+/// The file range that holds the payloads of a batch that is not proven durable.
 struct TailSource {
   u64 segment = 0;
   u64 offset = 0;
   u64 bytes = 0;
 };
 
-/// The first segment that has a batch after `start`.
+/// A segment, and the state of the log just before its first batch.
 struct SegmentStart {
   u64 segment = 0;
   LogStart start;
@@ -82,22 +86,22 @@ struct SegmentStart {
 };
 
 struct BuiltLog {
-  LogIndex floor;                       // the entries up to here were compacted
-  std::vector<RecoveredEntry> entries;  // those after it; the tail's included
-  std::vector<EntryPlace> places;       // of the entries that are not written again
-  std::vector<DerivedDurable> derived;  // of witnessed batches
-  std::vector<TailEntry> tail;          // entries.size() - places.size() of them
+  LogIndex floor;                       // last compacted index
+  std::vector<RecoveredEntry> entries;  // all entries after `floor`, including the tail
+  std::vector<EntryPlace> places;       // locations of the entries before the tail
+  std::vector<DerivedDurable> derived;  // derived records of the batches proven durable
+  std::vector<TailEntry> tail;          // the entries not proven durable, to be rewritten
   std::vector<TailSource> sources;
-  u64 trunc_from = 0;                // the tail truncates witnessed entries from here on; 0: none
-  std::vector<SegmentStart> starts;  // of each segment with batches that count
+  u64 trunc_from = 0;                // the tail truncates durable entries from here; 0: none
+  std::vector<SegmentStart> starts;  // one per segment with retained batches
 
   [[nodiscard]] LogIndex last_index() const { return floor + entries.size(); }
-  /// The index of the last entry that is not written again.
+  /// The last log index before the tail.
   [[nodiscard]] LogIndex last_placed() const { return floor + places.size(); }
 };
-/// Builds the log from the batches that count. Returns the damage if there is a gap, or if a
-/// committed entry is missing. `start`: as for judge_log. REQUIRES: `judgement` is that of
-/// `segments`, and has no rot.
+/// Replays the retained batches into `out`. Returns a corruption report if the log has a gap or
+/// lacks a committed entry. REQUIRES: `judgement` was computed from `segments` and `start`, and
+/// reports no corruption.
 std::optional<Rot> build_log(std::span<const SegmentScan> segments, const LogJudgement& judgement,
                              BuiltLog& out, const LogStart& start = {});
 

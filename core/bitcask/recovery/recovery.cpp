@@ -1,4 +1,4 @@
-// Recovery: its reads, the metadata and the manifest.
+// Recovery: read handling, the metadata and the manifest. See recovery_log.cpp for the segments.
 #include "core/bitcask/recovery/recovery.hpp"
 
 #include <algorithm>
@@ -77,7 +77,7 @@ void Recovery::read(FileId file, u64 offset, u64 end, Output out) {
   if (!file_ended_) ask(out);
 }
 
-// A loop and not a recursion from file to file, because many files may be empty.
+// Iterates instead of recursing from file to file, because many files may be empty.
 void Recovery::go_on(Output out) {
   while (file_ended_) {
     file_ended_ = false;
@@ -110,7 +110,7 @@ void Recovery::on_read(std::expected<Bytes, DiskError> bytes, Output out) {
   read_.offset += got.size();
   take(got, out);
   if (step_ == RecoveryStep::refused || step_ == RecoveryStep::failed) return;
-  file_ended_ = got.empty() || read_.offset == read_end_;  // empty: shorter than it was listed
+  file_ended_ = got.empty() || read_.offset == read_end_;  // empty: unexpected end of file
   if (!file_ended_) return ask(out);
   go_on(out);
 }
@@ -121,8 +121,8 @@ u64 Recovery::end_of_slot() const {
   return std::min(read_end_, (read_.offset / kMetaSlotBytes + 1) * kMetaSlotBytes);
 }
 
-// An unreadable slot counts as damaged: there are two files so that one copy may be lost. The other
-// slot of the file may still be readable.
+// Handles a persistent metadata read error by retrying slot by slot. An unreadable slot is treated
+// as corrupt, which the mirrored file can make up for.
 void Recovery::leave_slot_out(Output out) {
   tries_ = 0;
   if (!slot_by_slot_) {
@@ -165,7 +165,8 @@ void Recovery::note_meta_files(const MetaChoice& choice) {
   }
 }
 
-// A missing file is made anew, and then the other one has proven the generation.
+// Returns 0 if a file is missing: it will be recreated, and the other file has already proven that
+// no later generation exists.
 unsigned Recovery::hiding_meta() const {
   if (!meta_unreadable_ || missing_meta_ != 0) return 0;
   unsigned files = 0;
@@ -213,8 +214,9 @@ void Recovery::after_meta(Output out) {
   read_manifest(out);
 }
 
-// Nothing was ever written here, or a bootstrap was cut off before the node could send anything.
-// Then all segments must be empty: a batch would prove that the node has taken part before.
+// There is no metadata: the directory is new, or bootstrap crashed before the node sent anything.
+// All segments must then be empty, because a batch would show that the node has participated
+// before.
 void Recovery::begin_blank(Output out) {
   if (!options_.bootstrap) {
     return fail(files_.empty() ? "the directory is empty, and the node was not told to bootstrap"
@@ -235,7 +237,7 @@ void Recovery::read_manifest(Output out) {
   const auto is_later = [&](const FoundFile& other) {
     return other.file.kind == file.kind && other.file.number > file.number;
   };
-  // The only metadata file may be an old copy. A repair would go on with its term and its vote.
+  // The only remaining metadata file may be stale, and a repair would keep its stale term and vote.
   if (!size && missing_meta_ != 0 && std::ranges::any_of(files_, is_later)) return fail_outdated();
   if (!size && found(kDroppedManifest)) return refuse(dropped_data(), out);
   if (!size) return refuse(file, rules::kManifest, "the metadata names it, but it is missing", out);
@@ -281,7 +283,7 @@ void Recovery::begin_segments(Output out) {
   next_segment_file(out);
 }
 
-/// A file of the snapshot that is not there, or has another size.
+/// Returns a snapshot file that is missing or has the wrong size, if there is one.
 std::optional<FileId> Recovery::missing_file() const {
   for (const ManifestFile& file : manifest_.merged) {
     const FileId id{FileKind::merged, file.number};
@@ -295,7 +297,7 @@ std::optional<FileId> Recovery::missing_file() const {
   return std::nullopt;
 }
 
-// ---- What was read -----------------------------------------------------------------------------
+// ---- Processing completed reads ----------------------------------------------------------------
 
 void Recovery::take(Bytes bytes, Output out) {
   const bool whole = step_ == RecoveryStep::meta || step_ == RecoveryStep::manifest ||
@@ -335,7 +337,7 @@ void Recovery::file_ended(Output out) {
       }
       manifest_ = std::move(*manifest);
       if (!options_.members.empty() && options_.members != manifest_.members) {
-        return fail("the directory was made in a cluster of the " +
+        return fail("the directory was created for a cluster with the " +
                     members_text(manifest_.members) + ", but this one has the " +
                     members_text(options_.members) +
                     ": their majorities need not overlap, and what was acknowledged could be lost");

@@ -1,7 +1,11 @@
-// Reads a directory with reads of bounded size, and reports what it holds or why it cannot be used.
+// Crash recovery: reads a data directory, and reports its contents or why it cannot be used.
 //
-// The order is: metadata, the manifest that it names, LOG_END, the segments that the manifest
-// lists, the unwitnessed tail. Recovery only reads; rotation.hpp and writer.hpp write at a start.
+// It reads, in bounded chunks: the metadata, the manifest, LOG_END, the segments, and the payloads
+// of the last batch if that is not proven durable. Torn writes are discarded. Corruption is
+// reported and never truncated away, because the affected entries may be committed. Records in
+// compacted segments and merged files are not verified here, but when they are read.
+//
+// Recovery never writes, so tools can use it too. `Store` performs the writes needed at startup.
 #pragma once
 
 #include <expected>
@@ -28,12 +32,12 @@ enum class RecoveryStep : u8 {
   idle,
   meta,  // metadata files, one after the other
   manifest,
-  log_end,   // before the segments, which grow if a tool reads the directory of a running node
-  segments,  // those that the manifest lists
-  unlisted,  // all others, which must be empty
-  tail,      // the payloads that will be written again
+  log_end,   // read first, since the segments may grow while a tool inspects a running node
+  segments,  // segments listed in the manifest
+  unlisted,  // other segments, which must be empty
+  tail,      // payloads that are not proven durable and will be rewritten
   done,
-  refused,  // rot
+  refused,  // corruption was found
   failed,   // a disk error, or a directory that this node may not use
 };
 
@@ -41,7 +45,7 @@ class Recovery {
  public:
   static constexpr unsigned kReadTriesMax = 3;
 
-  /// Begins. `files`: all files of the directory whose names parse_file_name() knows.
+  /// Starts recovery. `files` lists every file in the directory that parse_file_name() accepts.
   void start(const StoreOptions& options, std::span<const FoundFile> files, Output out);
   /// Whether recovery waits for the read `id`.
   [[nodiscard]] bool owns(DiskReadId id) const { return reading_ && id == read_.id; }
@@ -49,30 +53,30 @@ class Recovery {
 
   [[nodiscard]] RecoveryStep step() const { return step_; }
   [[nodiscard]] const std::string& reason() const { return reason_; }
-  /// Why it was refused. REQUIRES: refused.
+  /// The corruption that was found. REQUIRES: step() is `refused`.
   [[nodiscard]] const Rot& rot() const {
     SNOWFLK_ASSERT(rot_.has_value());
     return *rot_;
   }
-  /// Failed because the disk could not be read.
+  /// Whether recovery failed because of a read error.
   [[nodiscard]] bool disk_failed() const { return disk_failed_; }
 
-  // ---- What was read, for reports; valid even if the directory is refused --------------------
+  // ---- Raw scan data for reports; valid even if corruption was found -------------------------
 
   /// The segments that were read to their end, in the manifest's order.
   [[nodiscard]] const std::vector<SegmentScan>& scans() const { return scans_; }
   /// All files, ascending.
   [[nodiscard]] const std::vector<FoundFile>& files() const { return files_; }
 
-  // ---- The findings. If the directory is refused, those after the damage are empty ------------
+  // ---- Results. If corruption was found, those of the later phases are empty -----------------
 
-  /// The metadata that counts; generation 0: a new directory.
+  /// The current metadata. Its generation is 0 for a new directory.
   [[nodiscard]] const Meta& meta() const { return meta_; }
-  /// Metadata files that must be made, as bits: nothing in them is of use.
+  /// Bitmask of the metadata files that are missing or unusable, and must be created.
   [[nodiscard]] unsigned missing_meta() const { return missing_meta_; }
-  /// Metadata files that could not stand in for the other one, as bits.
+  /// Bitmask of the metadata files that would not suffice if their mirror were lost.
   [[nodiscard]] unsigned faulty_meta() const { return faulty_meta_; }
-  /// Metadata files in which a read error may hide the next generation, as bits.
+  /// Bitmask of the metadata files whose unreadable slot may hold the next generation.
   [[nodiscard]] unsigned hiding_meta() const;
   [[nodiscard]] Manifest& manifest() { return manifest_; }
   [[nodiscard]] const Manifest& manifest() const { return manifest_; }
@@ -82,13 +86,13 @@ class Recovery {
   [[nodiscard]] BuiltLog& log() { return log_; }
   [[nodiscard]] Bytes tail_payload(const TailEntry& entry) const;
   [[nodiscard]] u64 next_segment() const { return next_segment_; }
-  /// Segments that hold nothing that counts, even if a power cut loses unsynced writes.
+  /// Segments that are safe to delete, even if a power failure loses unsynced writes.
   [[nodiscard]] const std::vector<u64>& useless() const { return useless_; }
-  /// Segments that are useless only once the next rehome is durable.
+  /// Segments that are safe to delete only once the next recovery batch is durable.
   [[nodiscard]] const std::vector<u64>& replaced() const { return replaced_; }
   /// Merged files and hints that the manifest does not list, ascending.
   [[nodiscard]] std::vector<FoundFile> unlisted_of_snapshots() const;
-  /// Other files that neither the metadata nor the manifest names.
+  /// Unlisted segments and leftover manifests, to be deleted.
   [[nodiscard]] const std::vector<FileId>& stale() const { return stale_; }
   [[nodiscard]] bool found(FileId file) const { return size_of(file).has_value(); }
 
@@ -101,7 +105,7 @@ class Recovery {
   /// Reads `file` from `offset` to `end`, at most kReadBytesMax at a time.
   void read(FileId file, u64 offset, u64 end, Output out);
   void ask(Output out);
-  /// Goes from file to file until a read is issued.
+  /// Processes finished files until a read is pending or recovery ends.
   void go_on(Output out);
   void take(Bytes bytes, Output out);
   void file_ended(Output out);
@@ -138,12 +142,12 @@ class Recovery {
   bool reading_ = false;
   DiskRead read_;
   u64 read_end_ = 0;
-  bool file_ended_ = false;    // all of it was read, but not handled yet
-  bool slot_by_slot_ = false;  // reads metadata by slots: the whole file could not be read
+  bool file_ended_ = false;    // the current file is fully read but not yet processed
+  bool slot_by_slot_ = false;  // after a read error, the metadata slots are read separately
   unsigned tries_ = 0;
-  unsigned unreadable_slots_ = 0;  // of the current metadata file, as bits
-  std::vector<std::byte> buffer_;  // the current file, if it is kept whole
-  std::size_t current_ = 0;        // the position of the current file in this step
+  unsigned unreadable_slots_ = 0;  // bitmask for the current metadata file
+  std::vector<std::byte> buffer_;  // contents of the current file, unless it is streamed
+  std::size_t current_ = 0;        // index of the current file within this phase
 
   MetaSlots slots_;
   Meta meta_;
@@ -162,8 +166,8 @@ class Recovery {
   std::vector<u64> useless_;
   std::vector<u64> replaced_;
   std::vector<FileId> stale_;
-  // What recovery derives from the bytes it reads is no state: those bytes are compared as the
-  // disk's, and a running node does not use the results.
+  // Parsed results are excluded from the simulator's state comparison: they follow from the disk
+  // contents, which it already compares, and a running node does not use them.
   SNOWFLK_STATE(SNOWFLK_NOT_STATE(options_), files_, step_, reason_, rot_, disk_failed_, reading_,
                 read_, read_end_, file_ended_, slot_by_slot_, tries_, unreadable_slots_, buffer_,
                 current_, SNOWFLK_NOT_STATE(slots_), meta_, meta_unreadable_, missing_meta_,

@@ -1,4 +1,4 @@
-// Recovery: the segments and the tail.
+// Recovery: scanning the segments, and reading the entries that must be rewritten.
 #include <algorithm>
 #include <utility>
 
@@ -24,7 +24,7 @@ void Recovery::next_segment_file(Output out) {
     if (!found(file)) {
       return refuse(file, rules::kSegmentMissing, "the manifest lists it, but it is missing", out);
     }
-    if (row.compacted) continue;  // No part of the log: its records are checked when they are read.
+    if (row.compacted) continue;  // Not in the log; its records are verified on access.
     scanning_ = false;
     return read(file, 0, std::min(*size_of(file), kSegmentHeaderBytes), out);
   }
@@ -78,7 +78,8 @@ void Recovery::next_unlisted(Output out) {
   after_segments(out);
 }
 
-// A record proves nothing if its segment has left the log, or was never part of it.
+// Returns the last batch known to be synced. Ignores LOG_END records whose segment is not in the
+// log.
 BatchId Recovery::last_known_synced() {
   for (std::optional<LogEndRecord>& record : log_end_.slots) {
     const auto holds_it = [&](const SegmentScan& scan) { return record->is_in(scan.header); };
@@ -89,7 +90,8 @@ BatchId Recovery::last_known_synced() {
 
 void Recovery::after_segments(Output out) {
   judgement_ = judge_log(scans_, manifest_.start, manifest_.witnessed);
-  // A batch that is known to be synced is never torn. If it is intact, it is rehomed as usual.
+  // A batch known to be synced cannot be torn. If intact, it is still rewritten like any other
+  // tail.
   const BatchId synced = last_known_synced();
   if (!judgement_.rot && synced > judgement_.witnessed) {
     LogJudgement stricter = judge_log(scans_, manifest_.start, synced);
@@ -112,7 +114,7 @@ void Recovery::after_segments(Output out) {
                                             .offset = scan.pieces[judged.piece].offset});
   }
   note_stale();
-  SNOWFLK_MAYBE(log_.sources.empty());  // Everything that counts is witnessed.
+  SNOWFLK_MAYBE(log_.sources.empty());  // Every retained batch is proven durable.
   SNOWFLK_MAYBE(useless_.empty());
   SNOWFLK_MAYBE(stale_.empty());
   step_ = RecoveryStep::tail;
@@ -123,8 +125,8 @@ void Recovery::after_segments(Output out) {
 void Recovery::note_stale() {
   std::vector<bool> used(scans_.size());
   for (const std::size_t kept : judgement_.kept) used[judgement_.pieces[kept].segment] = true;
-  // A rehome that is not witnessed may be only in the page cache. If a power cut loses it, the
-  // batches that it has replaced count again.
+  // A recovery batch that is not proven durable may exist only in the page cache. If a power
+  // failure loses it, the batches that it superseded are needed again.
   std::vector<bool> may_count(scans_.size());
   for (const JudgedPiece& judged : judgement_.pieces) {
     const BatchId batch{scans_[judged.segment].header.incarnation, judged.sequence};
@@ -154,10 +156,10 @@ std::vector<FoundFile> Recovery::unlisted_of_snapshots() const {
   return unlisted;
 }
 
-// Reads the payloads of the tail's batches into buffer_, in the order of sources.
+// Reads the payloads of the batch that is not proven durable into `buffer_`.
 void Recovery::next_tail(Output out) {
   if (log_.sources.size() > 1) {
-    // Only one batch is in flight at a time, so at most one can be intact and unwitnessed.
+    // Only one batch is in flight at a time, so at most one can lack proof of durability.
     return refuse({FileKind::segment, log_.sources.back().segment}, rules::kSequence,
                   "more than one batch at its end is not witnessed", out);
   }

@@ -1,4 +1,4 @@
-// Scans a segment batch by batch. In a hole it looks at each block for the next batch.
+// Scans a segment batch by batch. After a bad header, it searches block by block to resynchronise.
 #include "core/bitcask/recovery/scan.hpp"
 
 #include <algorithm>
@@ -35,7 +35,7 @@ void SegmentScanner::feed(Bytes bytes, SegmentScan& out) {
   keep_rest(goes_on);
 }
 
-// Keeps the bytes that belong to no complete piece yet. Most bytes are never copied.
+// Buffers the bytes of the incomplete region for the next feed(). Most bytes are never copied.
 void SegmentScanner::keep_rest(bool in_window) {
   if (in_window) {
     const auto used = static_cast<std::ptrdiff_t>(window_.size() - view_.size());

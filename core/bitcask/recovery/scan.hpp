@@ -1,8 +1,7 @@
-// Divides a segment into pieces: batches, and holes where no batch can be read. It needs no other
-// segment.
+// Splits one segment into regions: batches, and holes in which no batch can be decoded.
 //
-// The bytes arrive in order, in portions of any size. Memory is bounded by the longest batch. Any
-// bytes are allowed.
+// The scanner is fed sequentially in chunks of any size, and is safe on arbitrary input. Its buffer
+// is bounded by the maximum batch size.
 #pragma once
 
 #include <optional>
@@ -15,14 +14,15 @@
 
 namespace snowflk::bitcask {
 
+/// A region of a segment: one batch or one hole.
 struct Piece {
-  u64 offset = 0;  // in the segment
+  u64 offset = 0;  // offset in the segment
   u64 bytes = 0;
   HeadState head = HeadState::blank;
   PieceBody body = PieceBody::empty;
-  BatchHeader header{};        // if headed()
-  u64 chain_after = 0;         // the chain in the header of the batch that follows this one
-  std::size_t entries_at = 0;  // where its header.count rows begin in the scan; intact bodies only
+  BatchHeader header{};        // valid if `headed()`
+  u64 chain_after = 0;         // hash chain value expected in the next batch's header
+  std::size_t entries_at = 0;  // first index into `SegmentScan::entries`, if the body is intact
   std::size_t derived_at = 0;
 
   [[nodiscard]] bool headed() const { return head == HeadState::both || head == HeadState::one; }
@@ -44,9 +44,9 @@ class SegmentScanner {
   /// kSegmentHeaderBytes. REQUIRES: kSegmentHeaderBytes <= header.bytes <= kSegmentBytesMax.
   explicit SegmentScanner(const SegmentHeader& header);
 
-  /// The next bytes of the file.
+  /// Scans the next bytes of the file, and appends the completed regions to `out`.
   void feed(Bytes bytes, SegmentScan& out);
-  /// There are no more bytes. What is left is a hole.
+  /// Signals end of input. The rest of the segment is reported as a hole.
   void finish(SegmentScan& out);
 
  private:
@@ -69,12 +69,12 @@ class SegmentScanner {
   u32 seed_ = 0;
   std::vector<std::byte> window_;  // kept between calls of feed(): the bytes not scanned yet
   Bytes view_;                     // during feed(): the bytes to scan, in window_ or its argument
-  u64 base_ = 0;                   // the file offset of the first of them
-  u64 position_ = 0;               // where the next piece, or the open hole, begins
+  u64 base_ = 0;                   // file offset of `view_`
+  u64 position_ = 0;               // start of the next region or of the current hole
   bool in_hole_ = false;
-  u64 looked_until_ = 0;     // in a hole: blocks before here hold no head
-  bool hole_blank_ = false;  // the unit at its start, where a header should be, is zero
-  bool hole_empty_ = false;  // all of it so far is zero
+  u64 looked_until_ = 0;     // in a hole: end of the blocks searched for a header
+  bool hole_blank_ = false;  // the hole's first sector is all zero
+  bool hole_empty_ = false;  // the whole hole is zero so far
 };
 
 }  // namespace snowflk::bitcask

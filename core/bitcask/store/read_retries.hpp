@@ -1,4 +1,4 @@
-// Counts the tries of one read of the log, and decides what a bad result means.
+// Retry policy for disk reads: distinguishes transient errors, I/O failures and corruption.
 #pragma once
 
 #include "core/base/state.hpp"
@@ -6,34 +6,34 @@
 
 namespace snowflk::bitcask {
 
-/// How often a read of the log is tried, and how many wrong results count as rot.
+/// The maximum number of attempts per read, and how many checksum failures establish corruption.
 inline constexpr u32 kReadAttemptsMax = 3;
 inline constexpr u32 kWrongReadingsMin = 2;
 
-/// What has become of a disk read that was offered to a part of the node.
+/// The result of offering a completed disk read to a component.
 enum class ReadStatus : u8 {
-  not_mine,  // the read belongs to another part
+  not_mine,  // another component issued the read
   taken,
-  rot,     // the bytes are not those that were written
-  failed,  // the disk could not read them, after several tries
+  rot,     // the data is corrupt
+  failed,  // an I/O error persisted through all retries
 };
 
 enum class ReadVerdict : u8 {
-  again,   // read once more: the error may be on the way from the platter, not on it
-  failed,  // the disk cannot read it
-  rot,     // the disk holds other bytes than were written
+  again,   // retry; the error may be transient
+  failed,  // persistent I/O error
+  rot,     // the data on disk is corrupt
 };
 
-/// The tries of one read. A copyable value.
+/// Tracks the attempts of one read.
 class ReadRetries {
  public:
-  /// Takes a bad result and says what follows from it. Too few bytes do not count as wrong bytes.
-  /// And one wrong result among failed ones is no proof of rot: the next one may be right.
+  /// Records a failed attempt and returns what to do next. Neither short reads nor a single
+  /// checksum failure establish corruption.
   ReadVerdict missed(ReadFault fault);
 
  private:
-  u32 made_ = 1;   // tries, with the present one
-  u32 wrong_ = 0;  // tries that returned other bytes than were written
+  u32 made_ = 1;   // attempts, including the current one
+  u32 wrong_ = 0;  // attempts that failed their checksum
   SNOWFLK_STATE(made_, wrong_);
 };
 

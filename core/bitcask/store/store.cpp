@@ -1,4 +1,4 @@
-// The store: its reactions to what happens.
+// Store: startup, disk completions and the write path.
 #include "core/bitcask/store/store.hpp"
 
 #include <algorithm>
@@ -36,7 +36,7 @@ void Store::fail(std::string why, bool disk) {
   reason_ = std::move(why);
 }
 
-// ---- What happens ------------------------------------------------------------------------------
+// ---- Disk completions --------------------------------------------------------------------------
 
 void Store::open(std::span<const FoundFile> files, Output out) {
   recovery_.start(options_, files, out);
@@ -45,7 +45,7 @@ void Store::open(std::span<const FoundFile> files, Output out) {
 
 bool Store::on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, Output out) {
   if (!recovery_.owns(id)) return false;
-  std::vector<Event> told;  // A survey finds again what was reported.
+  std::vector<Event> told;  // Discard the events of a rescan, which would be duplicates.
   recovery_.on_read(bytes, surveying_ ? Output{out.disk, told} : out);
   after_recovery(out);
   return true;
@@ -82,15 +82,16 @@ void Store::on_done(Lane lane, u64 up_to, Output out) {
 
 void Store::after_meta(Output out) {
   rotation_.on_meta_durable(meta_, out);
-  // The manifest may have waited while recovered metadata was written again, and flush() does not
-  // write metadata while the store opens.
+  // The manifest pointer may have been queued behind the rewrite of the recovered metadata. Write
+  // it here, because flush() does not write metadata while the store is opening.
   if (rotation_.step() == RotationStep::naming_manifest) meta_.flush(out);
   if (state_ == StoreState::opening && rotation_.ready()) {
-    // A second generation fills both slots of a faulty file. It also leaves a lost file so far
-    // behind that it proves nothing about a vote if it comes back. The rehome follows in its lane.
+    // A second generation fills both slots of a faulty file. It also makes a lost file too stale to
+    // vouch for a vote if it reappears. The recovery batch is queued behind this write.
     if (recovery_.faulty_meta() != 0) meta_.write_again(out);
-    // Generation 1 beside a blank slot counts as the newest, so zeros could hide a vote in
-    // generation 2. Stores without LOG_END model the releases that had this gap.
+    // Generation 1 next to a blank slot is accepted as the newest, so zeroed slots could hide a
+    // vote in generation 2. Use that generation up. Stores without LOG_END emulate older releases,
+    // which did not.
     if (meta_.durable().generation == 1 && options_.directory) meta_.write_again(out);
     write_rehome(out);
   }
@@ -119,8 +120,8 @@ void Store::after_batch(u64 up_to, Output out) {
   if (state_ == StoreState::opening) after_rehome(out);
 }
 
-// The start waits for the manifest that drops the replaced segments. Otherwise a node that always
-// crashes right after its start would fill its disk.
+// Startup waits until superseded segments are marked obsolete in the manifest. Otherwise a node in
+// a crash loop would fill its disk.
 void Store::after_rehome(Output out) {
   if (recovery_.replaced().empty()) return become_ready(out);
   rotation_.edit(
@@ -157,10 +158,10 @@ void Store::on_refused(Lane lane, u64 sequence, DiskError error, Output out) {
                 true);
   }
   if (survey_) return fail("a repair could not be written or synced" + why, true);
-  fail("a segment could not be made or listed" + why, true);
+  fail("a segment could not be created or added to the manifest" + why, true);
 }
 
-// ---- Beginning an incarnation ------------------------------------------------------------------
+// ---- Startup after recovery --------------------------------------------------------------------
 
 SegmentHeader Store::next_header(u64 bytes) const {
   const u64 segment = rotation_.next_segment();
@@ -171,7 +172,7 @@ SegmentHeader Store::next_header(u64 bytes) const {
                        .salt = mix64(options_.entropy ^ mix64(segment))};
 }
 
-// No file of an earlier incarnation is appended to, so this one first makes a segment of its own.
+// Adopts the recovered state and creates a new segment. Old segments are never appended to.
 void Store::begin_incarnation(Output out) {
   const LogJudgement& judgement = recovery_.judgement();
   BuiltLog& log = recovery_.log();
@@ -217,7 +218,7 @@ void Store::begin_incarnation(Output out) {
   for (const TailEntry& entry : log.tail) {
     tail_load += kEntryRowBytes + align_up(entry.row.size, kPayloadAlign);
   }
-  // The first segment is small: an incarnation may be short, and unused space is not given back.
+  // Start with a small segment: the node may restart soon, and unused space is not trimmed.
   const u64 small = std::max(align_up(options_.segment_bytes / 16, kBlockBytes), kSegmentBytesMin);
   make_segment(small, tail_load, log.last_placed().value, recovery_.missing_meta(), out);
 }
@@ -232,8 +233,8 @@ void Store::make_segment(u64 usual, u64 body_bytes, u64 base_index, unsigned mis
   rotation_.settle_for(std::max(sizes_.least, needed));
 }
 
-// Writes the first batch. It names what is kept of earlier incarnations, and repeats the entries
-// that are not proven durable.
+// Writes the recovery batch, which points to the last batch retained from earlier incarnations and
+// rewrites the entries that are not proven durable.
 void Store::write_rehome(Output out) {
   const LogJudgement& judgement = recovery_.judgement();
   BuiltLog& log = recovery_.log();
@@ -299,7 +300,8 @@ void Store::close() {
 
 void Store::cut(LogIndex commit, Output out) {
   const Gather& gather = writer_.gather();
-  // Above their bound, computed values hold up the entries with which they would be written.
+  // Write derived records alone once they pile up: above their limit they block new entries, so no
+  // batch would come to carry them.
   const u64 enough = std::min(writer_.load_max() / 2, bounds().derived_bytes_max);
   const bool derived_alone = gather.has_derived() && (hurries_ || gather.derived_load() >= enough);
   if (writer_.flying() || !(gather.must_write() || derived_alone)) return;
@@ -312,8 +314,8 @@ void Store::cut(LogIndex commit, Output out) {
 }
 
 bool Store::find_room(Output out) {
-  // The segment that was made in advance may be too small for a newer entry. Then it stays empty,
-  // and a larger one is made.
+  // The spare segment may be too small for an entry that arrived after it was created. It then
+  // stays empty, and a larger one is created.
   while (!writer_.fits(writer_.next_body(0))) {
     if (rotation_.can_make()) make_next_segment(out);
     if (!rotation_.ready()) return false;
@@ -328,8 +330,8 @@ void Store::make_next_segment(Output out) {
   make_segment(options_.segment_bytes, writer_.next_body(0), entries_.last_index().value, 0, out);
 }
 
-// After a quiet period, writes a witness for the last batch, so that later damage to it is
-// recognised as damage. If the last batch filled its segment, the witness goes into the next one.
+// Writes a sync marker once the log is idle, so that later corruption of the last batch is not
+// mistaken for a torn write. If the segment is full, the marker goes into the next one.
 void Store::witness(Instant now, LogIndex commit, Output out) {
   if (writer_.flying() || writer_.gather().must_write() || !writer_.unwitnessed()) {
     witness_at_.reset();
@@ -408,7 +410,7 @@ void Store::add_derived(LogIndex index, u32 sub, Bytes key, Bytes value) {
 }
 
 u64 Store::durable_ticket() const {
-  // Where nothing waits, the first ticket is 0, and the one before it wraps to the largest number.
+  // A stage with nothing pending reports ticket 0, so subtracting 1 wraps to UINT64_MAX.
   return std::min(std::min(ticket_, writer_.flight().first_ticket - 1),
                   std::min(writer_.gather().first_ticket() - 1, meta_.first_waiting_ticket() - 1));
 }

@@ -1,15 +1,27 @@
-// The log of a node: what is durable, what is in flight, what was found at the start.
+// A node's durable storage: the log, the hard state, and the set of files that form the snapshot.
 //
-// Owns the directory: metadata, manifest, segments. Disk operations leave through Output; their
-// results arrive through on_done, on_refused and on_read. The store does not know Raft: an entry is
-// an index, a term, a kind and bytes. The parts: recovery.hpp reads a directory, writer.hpp gathers
-// and cuts batches, hard_state.hpp writes metadata, rotation.hpp makes segments, entry_table.hpp
-// and entry_cache.hpp find entries.
+// The Raft log segments are also the Bitcask data files, so a value is written and synced only
+// once. The store does not interpret entries: each is an index, a term, a kind and a payload.
 //
-//   store.cpp         what happens, and changes of the log
+// The store is sans-IO and not thread-safe. It emits disk operations through `Output`, and receives
+// their results in `on_done`, `on_refused` and `on_read`. Each change returns a ticket, a sequence
+// number that the caller compares with durable_ticket() before acknowledging the change.
+//
+// Invariants:
+// - Segments are append-only. A truncation is logged in the next batch.
+// - Each incarnation (one run of the node) writes to new segments. Its first batch, the recovery
+//   batch, rewrites the recovered entries that may have been only in the page cache.
+// - At most one batch is in flight, so each batch proves its predecessor durable. When the log goes
+//   idle, an empty batch, the sync marker, proves the last one.
+// - A failed write or sync of the log or the metadata is fatal, and is never retried.
+//
+// recovery.hpp reads the directory, writer.hpp does group commit, hard_state.hpp writes the
+// metadata, rotation.hpp creates segments, and entry_table.hpp and entry_cache.hpp look up entries.
+//
+//   store.cpp         startup, disk completions and writes
 //   store_read.cpp    reads
-//   store_files.cpp   snapshots: which files count, and where the log begins
-//   store_survey.cpp  a damaged directory: what is left of it
+//   store_files.cpp   manifest updates for snapshots, and log compaction
+//   store_survey.cpp  rescanning and replacing a corrupt directory
 #pragma once
 
 #include <algorithm>
@@ -39,71 +51,71 @@
 
 namespace snowflk::bitcask {
 
-SNOWFLK_ENUM(
-    StoreState,
-    opening,   // it reads the directory, or begins an incarnation
-    ready,     // the node may take part in the cluster
-    refusing,  // rot was found: it never appends or truncates again; reason() says what
-    failed     // this incarnation is over: a disk error, or a directory that this node may not use
+SNOWFLK_ENUM(StoreState,
+             opening,   // recovering, or writing the recovery batch
+             ready,     // the node may take part in the cluster
+             refusing,  // corruption was found (see reason()); no more appends or truncations
+             failed     // fatal: a disk error, or a directory that this node may not use
 );
 
-/// A snapshot that is ready to count (core/bitcask/compaction/snapshots.hpp).
+/// The manifest changes that commit a snapshot (core/bitcask/compaction/snapshots.hpp).
 struct SnapshotEdit {
-  LogIndex index;                    // the state after this entry
-  std::vector<ManifestFile> hints;   // new ones, to be read after the others
-  bool replaces_hints = false;       // the earlier ones are useless
-  std::vector<ManifestFile> merged;  // new ones
-  std::vector<u64> useless;          // data_file() of each: its records lie elsewhere by now
-  LogIndex needed{UINT64_MAX};       // entries after this one stay in the log
-  std::size_t segments_kept = 0;     // and so many sealed segments
+  LogIndex index;                    // last entry included in the snapshot
+  std::vector<ManifestFile> hints;   // hint files to append to the chain
+  bool replaces_hints = false;       // full snapshot: all earlier hints are obsolete
+  std::vector<ManifestFile> merged;  // merged files to add
+  std::vector<u64> useless;          // obsolete data files, numbered as for data_file()
+  LogIndex needed{UINT64_MAX};       // retain the log entries after this index
+  std::size_t segments_kept = 0;     // retain at least this many sealed segments
   KeyCount key_count{};
-  bool drops_last_hint = false;  // The last of the earlier hints has only a state.
+  bool drops_last_hint = false;  // The previous snapshot's state-only hint is obsolete.
 };
 
-/// Bounds for a disk with little room, in bytes. A batch that needs a larger segment gets one.
+/// Size limits in bytes for a nearly full disk. A batch that needs a larger segment still gets one.
 struct SegmentSizes {
-  u64 most = UINT64_MAX;      // of a new segment
-  u64 least = UINT64_MAX;     // of one that is made instead, if there is no room
-  u64 gathered = UINT64_MAX;  // of entries that wait for their batch
-  u64 headroom = 0;  // that a new segment or merged file must leave for a snapshot or a start
+  u64 most = UINT64_MAX;      // maximum size of a new segment
+  u64 least = UINT64_MAX;     // fallback size if a segment does not fit
+  u64 gathered = UINT64_MAX;  // maximum size of the entries buffered for a batch
+  u64 headroom = 0;           // space that new data files must leave free for a snapshot or restart
   SNOWFLK_STATE(most, least, gathered, headroom);
 };
 
-/// What is left of a damaged directory.
+/// The result of rescanning a corrupt directory, from which the node plans its repair.
 struct Survey {
   Meta meta;
-  unsigned missing_meta = 0;         // files, as bits
-  unsigned hiding_meta = 0;          // likewise
-  bool log_is_intact = false;        // the manifest too, and all its files are there
-  bool rot_is_in_log = false;        // not in a file that only the snapshot needs
-  std::vector<BatchExtent> batches;  // that are damaged or have entries; in their order
+  unsigned missing_meta = 0;         // see `Recovery::missing_meta`
+  unsigned hiding_meta = 0;          // see `Recovery::hiding_meta`
+  bool log_is_intact = false;        // log and manifest are intact, and no file is missing
+  bool rot_is_in_log = false;        // false if only the snapshot needs the corrupt file
+  std::vector<BatchExtent> batches;  // corrupt or non-empty batches, in order
   SNOWFLK_STATE(meta, missing_meta, hiding_meta, log_is_intact, rot_is_in_log, batches);
 };
 
-/// A copyable value. The bytes of a Write stay in place until it is done, as long as the store
-/// lives. A Write never points into a copy of the store: the copy has its own bytes.
+/// The buffer of an issued `Write` stays valid until it completes or the store is destroyed.
+/// Copying the store copies its buffers; writes in flight still point into the original.
 class Store {
  public:
-  /// After this time without writes the last batch gets a witness.
+  /// Idle time after which a sync marker is written.
   static constexpr Duration kWitnessAfter = milliseconds(50);
 
-  /// REQUIRES: the ranges of StoreOptions.
+  /// REQUIRES: the options are within the ranges documented in `StoreOptions`.
   explicit Store(const StoreOptions& options);
 
-  // ---- What happens -----------------------------------------------------------------------
+  // ---- Lifecycle and disk completions -----------------------------------------------------
 
-  /// Begins to read the directory. Called once. `files`: all files in it whose names
-  /// parse_file_name() knows.
+  /// Starts recovery. Call once. `files` lists every file in the directory that parse_file_name()
+  /// accepts.
   void open(std::span<const FoundFile> files, Output out);
+  /// Reports that the operations of `lane` have completed through sequence number `up_to`.
   void on_done(Lane lane, u64 up_to, Output out);
+  /// Reports a failed operation. Unless the failure is recoverable, state() becomes `failed`.
   void on_refused(Lane lane, u64 sequence, DiskError error, Output out);
-  /// False: recovery did not ask for this read, but the node did (read_payload, read_record).
+  /// Returns false if recovery did not issue the read; it then belongs to the caller.
   bool on_read(DiskReadId id, std::expected<Bytes, DiskError> bytes, Output out);
-  /// Called at the end of each step of the node. Writes the gathered changes, if nothing is in
-  /// flight, and does what is due. `commit`: the commit index that the node knows; it never
-  /// decreases.
+  /// Call at the end of each node step. Writes the buffered changes if no batch is in flight, and
+  /// runs due timers. `commit` is the node's commit index, and must never decrease.
   void flush(Instant now, LogIndex commit, Output out);
-  /// The latest time for the next flush(); kNever if it only waits for the disk.
+  /// When flush() must be called next; `kNever` if no timer is pending.
   [[nodiscard]] Instant deadline() const;
   /// Prepares a shutdown: can_append() turns false, and the end of the log is recorded as soon as
   /// it is durable. No effect if the store keeps no LOG_END.
@@ -111,41 +123,42 @@ class Store {
   [[nodiscard]] const LogEndWriter& log_end() const { return log_end_; }
 
   [[nodiscard]] StoreState state() const { return state_; }
-  /// Why it refuses or failed, in one sentence: the file, the offset, the finding, the rule.
+  /// The error message, if state() is `refusing` or `failed`.
   [[nodiscard]] const std::string& reason() const { return reason_; }
-  /// Where rot was found, and by which rule. Null unless the store refuses.
+  /// The corruption that was found. Null unless state() is `refusing`.
   [[nodiscard]] const Rot* rot() const { return rot_ ? &*rot_ : nullptr; }
-  /// Whether it failed because of the disk, so that a restart may help, and not because of what the
-  /// directory holds.
+  /// Whether the failure was an I/O error, which a restart may fix, rather than an unusable
+  /// directory.
   [[nodiscard]] bool disk_failed() const { return disk_failed_; }
 
-  /// What the directory held. REQUIRES: ready; forget_recovered() was not called.
+  /// The result of recovery. REQUIRES: ready; forget_recovered() has not been called.
   [[nodiscard]] const Recovered& recovered() const;
   /// Frees the entries in recovered(), once the node has copied them.
   void forget_recovered();
 
-  // ---- Changes; REQUIRES of all: ready ------------------------------------------------------
+  // ---- Mutations. All require state() == ready ----------------------------------------------
 
-  /// The number of the last change. Changes are numbered 1, 2, 3 …
+  /// The sequence number of the latest change, counting from 1.
   [[nodiscard]] u64 ticket() const { return ticket_; }
   /// Every change up to this one is durable, or a later durable one has undone it.
   [[nodiscard]] u64 durable_ticket() const;
 
-  /// REQUIRES: index == last_index() + 1; payload.size() <= kBatchBytesMax; kind != 0. Copies
-  /// `payload`. Returns the ticket. can_append() need not be true.
+  /// Buffers a copy of the entry and returns its ticket. Allowed even if can_append() is false.
+  /// REQUIRES: index == last_index() + 1; payload.size() <= kBatchBytesMax; kind != 0.
   u64 append(LogIndex index, Term term, u8 kind, WallTime time, Bytes payload);
-  /// Entries from `from` on are gone. REQUIRES: 1 <= from; none of them is committed.
+  /// Removes the entries at and after `from`, and returns a ticket. REQUIRES: from > floor(); none
+  /// of those entries is committed.
   u64 truncate(LogIndex from);
   /// REQUIRES: the term does not decrease, and within a term a vote does not change.
   u64 set_hard_state(Term term, NodeId vote);
-  /// The directory has files with ids; the metadata say so from now on.
+  /// Records in the metadata that the directory has ids files (directory_ids.hpp).
   void set_has_ids();
-  /// From now on, the log needs a program that knows this format of the metadata. No effect if it
-  /// does already.
+  /// Raises the metadata format version to at least `format`, so that older programs reject the
+  /// directory.
   void need_format(u16 format);
-  /// A value that the entry at `index` computed; `sub` numbers the values of one entry. It is
-  /// written with the next batch, without an fsync or a ticket of its own: until it is durable it
-  /// can be computed again. REQUIRES: index <= durable_index().
+  /// Buffers value number `sub` computed by applying entry `index`. It is written with the next
+  /// batch and gets no ticket, because after a crash it can be recomputed from the log. REQUIRES:
+  /// index <= durable_index().
   void add_derived(LogIndex index, u32 sub, Bytes key, Bytes value);
   /// The bytes of the derived records that wait for a batch.
   [[nodiscard]] u64 derived_load() const { return writer_.gather().derived_load(); }
@@ -154,118 +167,120 @@ class Store {
   /// or cannot keep up.
   [[nodiscard]] bool can_append(u64 bytes) const;
 
-  // ---- Snapshots; REQUIRES of all: ready ----------------------------------------------------
+  // ---- Snapshots. All require state() == ready ----------------------------------------------
 
   /// The node that the directory belongs to.
   [[nodiscard]] Identity identity() const {
     return {.cluster = options_.cluster, .node = options_.node};
   }
-  /// The snapshot that counts; 0: there is none.
+  /// The last index of the current durable snapshot; 0 if there is none.
   [[nodiscard]] LogIndex snapshot() const { return counted_.snapshot; }
   /// How many snapshots have taken effect, including the one found at the start.
   [[nodiscard]] u64 snapshots() const { return snapshots_; }
-  /// The files that count, and the snapshot that they hold.
+  /// The durable manifest as of the last snapshot or startup.
   [[nodiscard]] const Manifest& counted() const { return counted_; }
-  /// The same, or what will count soon.
+  /// The latest manifest, which may not be durable yet.
   [[nodiscard]] const Manifest& manifest() const { return rotation_.manifest(); }
-  /// How many segments the log takes, besides the one that is written.
+  /// The number of log segments, excluding the active one.
   [[nodiscard]] std::size_t sealed_segments() const { return starts_.size() - 1; }
   [[nodiscard]] const NodeBounds& bounds() const { return options_.bounds; }
   [[nodiscard]] u64 entropy() const { return options_.entropy; }
   /// The usual size of a new segment.
   [[nodiscard]] u64 segment_bytes() const { return std::min(options_.segment_bytes, sizes_.most); }
-  /// So many bytes of a snapshot or a merge are handled at once: 256 KiB with segments of 64 MiB.
+  /// The I/O chunk size for snapshots and merges: 256 KiB with 64 MiB segments.
   [[nodiscard]] u64 portion_bytes() const {
     return std::max(kBlockBytes, options_.segment_bytes / 256);
   }
   /// The next number for a new file.
   [[nodiscard]] u64 next_number() const { return rotation_.next_segment(); }
-  /// A number for a new merged file or hint.
+  /// Allocates a file number for a merged file or hint file.
   u64 take_number() { return rotation_.take_number(); }
-  /// `file` was made, and no manifest will list it: it is removed soon.
+  /// Schedules the removal of a file that was never added to the manifest.
   void discard(FileId file) { rotation_.discard(file); }
-  /// Until release_files(), no file of the snapshot is removed, even if it counts no more.
+  /// Pins the files of the current snapshot until release_files(), even if they become obsolete.
   void hold_files();
   void release_files() { rotation_.hold({}); }
-  /// Whether a held file is obsolete, and would otherwise have been removed.
+  /// Whether a pin is delaying the removal of an obsolete file.
   [[nodiscard]] bool withholds_files() const { return rotation_.withholds(); }
   /// The bytes of the last `count` sealed segments. REQUIRES: count <= sealed_segments().
   [[nodiscard]] u64 bytes_of_sealed(std::size_t count) const;
-  /// The bytes of the listed files, without the segments that are still written. Also of a survey.
+  /// The total size of the live files, excluding the active and spare segments. Also valid after a
+  /// corrupt directory has been rescanned.
   [[nodiscard]] u64 stored_bytes() const;
-  /// Whether no other change of the manifest is under way.
+  /// Whether no other manifest update is in progress.
   [[nodiscard]] bool can_edit() const { return edited_ == 0 && rotation_.can_edit(); }
-  /// How many segments a snapshot up to `covered` would let leave the log, if so many sealed ones
-  /// are kept.
+  /// How many segments a snapshot at index `covered` would compact, retaining `kept` sealed ones.
   [[nodiscard]] std::size_t leaving_segments(LogIndex covered, std::size_t kept) const;
-  /// Makes the snapshot count. All files are durable, and so is what they name. Segments that the
-  /// snapshot covers leave the log then. REQUIRES: can_edit().
+  /// Commits the snapshot to the manifest, and compacts the segments that it covers. REQUIRES:
+  /// can_edit(); the snapshot's files and the records that they refer to are durable.
   void edit(const SnapshotEdit& snapshot, Output out);
-  /// Replaces all that the directory holds by the snapshot of another node. Then the store is over,
-  /// and a new one must open the directory. REQUIRES: at_rest().
+  /// Replaces the log and snapshot with a snapshot received from a peer. Afterwards the directory
+  /// must be reopened with a new `Store`. REQUIRES: `at_rest()`.
   void install(const SnapshotEdit& snapshot, Output out);
   [[nodiscard]] bool at_rest() const;
   /// Whether install() has taken effect.
   [[nodiscard]] bool installed() const { return installing_ && edited_ == 0; }
-  /// Makes the store write computed values soon, even if there is nothing else to write.
+  /// Forces the buffered derived records to be written soon, even without new entries.
   void hurry() { hurries_ = writer_.gather().has_derived(); }
-  /// Whether a merge has removed the record there, so that its key is elsewhere or gone.
+  /// Whether a recent merge removed the file of `location`, so that the key must be looked up
+  /// again.
   [[nodiscard]] bool was_merged(const RecordLocation& location) const;
 
-  // ---- A full disk --------------------------------------------------------------------------
+  // ---- Full disk handling -------------------------------------------------------------------
 
   void set_sizes(const SegmentSizes& sizes) {
     sizes_ = sizes;
     if (state_ == StoreState::ready) rotation_.set_headroom(sizes.headroom);
   }
   [[nodiscard]] const SegmentSizes& sizes() const { return sizes_; }
-  /// Whether the disk has refused a file of the log, even a small one.
+  /// Whether creating a manifest or even a minimal segment has failed for lack of space.
   [[nodiscard]] bool lacks_space() const { return rotation_.lacks_space(); }
-  /// Tries again to create the refused file: there may be room now.
+  /// Retries that file creation at the next flush(), because space may have been freed.
   void retry() { rotation_.retry(); }
 
-  // ---- A damaged directory; REQUIRES of all: refusing ---------------------------------------
+  // ---- Repair after corruption. All require state() == refusing -----------------------------
 
-  /// Forgets the log, and reads the directory again. After that, the files of a snapshot can be
-  /// made as in a store that is ready. REQUIRES: no disk operation is under way.
+  /// Discards the in-memory log and rescans the directory to assess the damage. Afterwards,
+  /// snapshot files can be created as in a ready store. REQUIRES: no disk operation is in flight.
   void begin_survey(std::span<const FoundFile> files, Output out);
   [[nodiscard]] bool is_surveying() const { return surveying_; }
-  /// Null until it is complete.
+  /// The result of the rescan; null until it has finished.
   [[nodiscard]] const Survey* survey() const { return survey_ ? &*survey_ : nullptr; }
-  /// As install(). `term`: of the snapshot's last entry. REQUIRES: survey(); at_rest().
+  /// Like install(), for a corrupt directory. `term` is that of the snapshot's last entry.
+  /// REQUIRES: `survey()`; `at_rest()`.
   void replace(const SnapshotEdit& snapshot, Term term, Output out);
 
-  // ---- What is known ------------------------------------------------------------------------
+  // ---- Queries and reads --------------------------------------------------------------------
 
-  /// Programs that do not know this format of the metadata refuse the directory.
+  /// The durable metadata format version. Programs that do not support it reject the directory.
   [[nodiscard]] u16 format() const { return meta_.durable().format; }
   [[nodiscard]] u16 newest_format() const { return options_.meta_format; }
-  /// Entries up to this one are no part of the log any more.
+  /// The last compacted index.
   [[nodiscard]] LogIndex floor() const { return entries_.floor(); }
 
   [[nodiscard]] LogIndex last_index() const { return entries_.last_index(); }
-  /// The stamp that the entry was appended with. REQUIRES: 1 <= index <= last_index().
+  /// The entry's timestamp. REQUIRES: floor() < index <= last_index().
   [[nodiscard]] WallTime time_at(LogIndex index) const;
-  /// The checksum of its payload. REQUIRES: the same.
+  /// The CRC of the entry's payload. REQUIRES: floor() < index <= last_index().
   [[nodiscard]] u32 crc_at(LogIndex index) const { return entries_.at(index).crc; }
-  /// Whether an entry of `bytes` has no room because the disk is too full for a new segment.
+  /// Whether an entry of `bytes` needs a new segment, and the disk is too full to create one.
   [[nodiscard]] bool out_of_space(u64 bytes) const;
-  /// Whether nothing was written for a while: the last batch is a witness.
+  /// Whether the log is idle, that is, the last batch written is a sync marker.
   [[nodiscard]] bool is_quiet() const { return !writer_.unwitnessed(); }
-  /// The last batch that this process has synced. No witness on the disk may say so yet.
+  /// The last batch that this process has synced, even if nothing on disk proves that yet.
   [[nodiscard]] BatchId synced() const;
   /// All entries of the log up to this one are durable.
   [[nodiscard]] LogIndex durable_index() const { return durable_index_; }
-  /// Derived records that became durable by the last on_done; valid until the next.
+  /// The derived records made durable by the last on_done(). Valid until the next on_done().
   [[nodiscard]] std::span<const DerivedDurable> derived_durable() const;
 
-  /// The payload, if it is in memory. Borrowed until the next call that is not const. An entry that
-  /// is not durable is always in memory. REQUIRES: 1 <= index <= last_index().
+  /// Returns the payload if it is cached, valid until the next non-const call. Entries that are not
+  /// yet durable are always cached. REQUIRES: floor() < index <= last_index().
   [[nodiscard]] std::optional<Bytes> payload(LogIndex index) const;
   /// Reads the payload from disk; check_payload checks the result. REQUIRES: index <= durable.
   DiskReadId read_payload(LogIndex index, Output out) const;
-  /// Copies the payload from `read`, if those are the bytes that were written. REQUIRES: as
-  /// read_payload; payload.size() is the entry's.
+  /// Copies the result of read_payload() from `read` into `payload` and verifies it. REQUIRES:
+  /// index <= durable_index(); `payload` has the entry's size.
   std::expected<void, ReadFault> check_payload(LogIndex index, Bytes read,
                                                MutableBytes payload) const;
   /// Where the payload is. Do not pack() it: its length is exact, and pack() needs a rounded one.
@@ -276,22 +291,23 @@ class Store {
   /// index <= durable_index(); offset is a multiple of 8.
   [[nodiscard]] RecordLocation record_location(LogIndex index, u32 offset, u32 bytes) const;
   DiskReadId read_record(const RecordLocation& location, Output out) const;
-  /// Decodes the record in `read`, from which it is borrowed. A record of any other place is
-  /// refused.
+  /// Decodes and verifies the result of read_record(). The returned view points into `read`. A
+  /// record from any other location fails its checksum.
   [[nodiscard]] std::expected<RecordView, ReadFault> check_record(const RecordLocation& location,
                                                                   Bytes read) const;
-  /// The bytes at `location` were durable and are damaged: the store writes no more and refuses.
+  /// Reports corruption of durable data. The store stops writing and enters the `refusing` state.
   void refuse_rotten(const RecordLocation& location, Output out);
   void refuse_rotten(FileId file, u64 offset, Output out);
-  /// The same for data that are wrong as a whole. `why` becomes the reason().
+  /// Enters `refusing` because all data is suspect, as after divergence. `why` becomes reason().
   void refuse_all(std::string_view rule, std::string why);
-  /// The same for a directory whose data are about to be dropped (data_drop.hpp).
+  /// Enters `refusing` because the data is about to be dropped (data_drop.hpp).
   void refuse_dropped();
-  /// The record at `location` is damaged, and the store goes on. A repeated report has no effect.
+  /// Emits an event for a corrupt record, but keeps running. Ignores consecutive duplicates.
   void report_rotten(const RecordLocation& location, Output out);
-  /// If the log has this file, it is to leave the log soon. No further batch goes into it.
+  /// Marks segment `number` for early compaction, and seals it if it is active. Ignores merged
+  /// files.
   void retire(u64 number);
-  /// Whether the log still has such a file. REQUIRES: ready.
+  /// Whether a segment passed to retire() is still part of the log. REQUIRES: ready.
   [[nodiscard]] bool is_retiring() const { return starts_.front().segment <= retired_; }
 
   void check_invariants() const;
@@ -324,7 +340,7 @@ class Store {
   StoreState state_ = StoreState::opening;
   bool disk_failed_ = false;
   std::string reason_;
-  std::optional<Rot> rot_;  // refusing: what was found
+  std::optional<Rot> rot_;  // the corruption found, while `refusing`
   Recovery recovery_;
   Recovered recovered_;
   MetaWriter meta_;
@@ -337,18 +353,18 @@ class Store {
   LogIndex durable_index_;
   std::optional<Instant> witness_at_;
   std::vector<DerivedDurable> derived_durable_;
-  bool hurries_ = false;              // see hurry()
-  std::vector<SegmentStart> starts_;  // of the log's segments
+  bool hurries_ = false;              // derived records must be written without delay
+  std::vector<SegmentStart> starts_;  // one per log segment
   Manifest counted_;
   u64 snapshots_ = 0;
-  u64 edited_ = 0;  // the manifest that edit() has begun to write; 0: none
+  u64 edited_ = 0;  // manifest generation that edit() is writing; 0 if none
   bool installing_ = false;
-  std::vector<u64> was_merged_;  // the last files whose records were merged
+  std::vector<u64> was_merged_;  // files recently removed by merges
   SegmentSizes sizes_;
   bool surveying_ = false;
   std::optional<Survey> survey_;
-  RecordLocation reported_;  // last, by report_rotten()
-  u64 retired_ = 0;          // the last segment that retire() has named
+  RecordLocation reported_;  // the last corrupt record reported
+  u64 retired_ = 0;          // highest segment passed to retire()
   SNOWFLK_STATE(SNOWFLK_NOT_STATE(options_), state_, disk_failed_, reason_, rot_, recovery_,
                 recovered_, meta_, rotation_, writer_, log_end_, entries_, cache_, ticket_,
                 durable_index_, witness_at_, derived_durable_, hurries_, starts_, counted_,

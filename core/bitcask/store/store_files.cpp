@@ -1,4 +1,4 @@
-// The store's snapshots: which files count, and where the log begins.
+// Store: manifest updates for snapshots, and log compaction.
 #include <algorithm>
 #include <utility>
 
@@ -14,8 +14,8 @@ void add_files(std::vector<ManifestFile>& to, const std::vector<ManifestFile>& f
   to.insert(to.end(), files.begin(), files.end());
 }
 
-/// The last segment that is preceded only by entries up to `index`, and leaves at least `kept`
-/// sealed segments in the log. Null: there is none.
+/// Returns the segment at which the log would start after compacting up to `index` while retaining
+/// `kept` sealed segments, or null if there is none.
 const SegmentStart* last_start(const std::vector<SegmentStart>& starts, LogIndex index,
                                std::size_t kept) {
   for (std::size_t left = starts.size() - std::min(starts.size(), kept); left > 0; --left) {
@@ -136,7 +136,7 @@ bool Store::at_rest() const {
 
 std::size_t Store::leaving_segments(LogIndex covered, std::size_t kept) const {
   const SegmentStart* const start = last_start(starts_, covered, kept);
-  // After a truncation, a later segment may begin before the floor.
+  // After a truncation, a later segment may start below the last compacted index.
   if (start == nullptr || start->start.last_index < floor()) return 0;
   return static_cast<std::size_t>(start - starts_.data());
 }
@@ -147,7 +147,7 @@ void Store::after_edit() {
   counted_ = rotation_.manifest();
   snapshots_ += 1;
   entries_.compact(counted_.start.last_index);
-  // By number: a segment that stayed empty has the same start as the next one.
+  // Compare segment numbers, not indexes: an empty segment has the same start as the next one.
   u64 compacted = 0;
   for (const ManifestSegment& row : counted_.segments) {
     if (row.compacted) compacted = row.segment;

@@ -1,4 +1,4 @@
-// The store's reads: what is in memory, what must be read from disk, and how that is checked.
+// Store: cached and on-disk reads, their verification, and corruption reporting.
 #include <algorithm>
 #include <utility>
 
@@ -9,8 +9,8 @@
 namespace snowflk::bitcask {
 namespace {
 
-/// Whether the segment ends at or before `offset`. Recovery checks the size of all other files, but
-/// does not read the header of a segment that has left the log.
+/// Whether the segment's file ends at or before `offset`. Recovery checks the size of all other
+/// files, but does not read the headers of compacted segments.
 bool segment_ends_by(const Manifest& manifest, u64 segment, u64 offset) {
   const auto row = std::ranges::find(manifest.segments, segment, &ManifestSegment::segment);
   return row != manifest.segments.end() && !row->doomed && row->bytes <= offset;
@@ -39,7 +39,7 @@ bool Store::can_append(u64 bytes) const {
   }
   if (rotation_.ready()) return true;
   if (writer_.fits(writer_.next_body(align_up(bytes, kPayloadAlign)))) return true;
-  // Nothing else waits: the entry is accepted, and a segment that holds it is made.
+  // Accept the entry if nothing else is buffered; a large enough segment will be created for it.
   return !gather.must_write() && !rotation_.lacks_space();
 }
 
@@ -155,7 +155,7 @@ void Store::check_invariants() const {
   SNOWFLK_ASSERT(meta_.durable().term <= meta_.wanted().term);
   SNOWFLK_ASSERT(writer_.segment().incarnation == meta_.durable().incarnation);
   const Gather& gather = writer_.gather();
-  // An entry that is neither durable nor in flight is still gathered.
+  // With nothing buffered and nothing in flight, the whole log must be durable.
   if (!writer_.flying() && !gather.must_write()) {
     SNOWFLK_ASSERT(durable_index_ == entries_.last_index());
   }

@@ -1,4 +1,4 @@
-// A damaged directory: what is left of it, and how a snapshot takes its place.
+// Store: rescanning a corrupt directory, and replacing its contents with a peer's snapshot.
 #include <algorithm>
 #include <utility>
 
@@ -7,7 +7,7 @@
 namespace snowflk::bitcask {
 namespace {
 
-/// Whether no batch of the segment can have a lower number than `sequence`.
+/// Whether batch `sequence` is provably the first of its segment.
 bool begins_segment(const Recovery& recovery, std::size_t segment, u64 sequence) {
   const Incarnation incarnation = recovery.scans()[segment].header.incarnation;
   const LogStart& start = recovery.manifest().start;
@@ -20,9 +20,9 @@ bool begins_segment(const Recovery& recovery, std::size_t segment, u64 sequence)
   });
 }
 
-/// A head names its segment, but not its offset. Only a row of batches without a gap, from the
-/// first of the segment on, proves that no read was misdirected. A patch in the wrong place would
-/// overwrite another batch.
+/// Whether the batch is provably at its original offset. A header records its segment but not its
+/// offset, so only an unbroken run of batches from the start of the segment rules out a misdirected
+/// read. Repairing at the wrong offset would overwrite another batch.
 bool is_in_place(const Recovery& recovery, const JudgedPiece& judged) {
   const auto row = std::span{recovery.scans()[judged.segment].pieces}.first(judged.piece + 1);
   const auto breaks = [](const Piece& first, const Piece& second) {
@@ -52,7 +52,7 @@ std::vector<BatchExtent> extents_of(const Recovery& recovery) {
   return batches;
 }
 
-/// The manifest itself may be lost. This one lists all that is there, for install() to remove.
+/// Builds a manifest of all data files present, for install() to remove. The real one may be lost.
 Manifest manifest_of_all(const Recovery& recovery, const std::vector<NodeId>& members) {
   const Meta& meta = recovery.meta();
   Manifest all{
@@ -103,7 +103,7 @@ void Store::end_survey() {
   const bool scanned = std::ranges::any_of(recovery_.scans(), [&](const SegmentScan& scan) {
     return FileId{FileKind::segment, scan.header.segment} == rotten;
   });
-  // The sources of a merged file stay until a manifest lists it, so the snapshot does not need it.
+  // The snapshot does not need an unlisted merged file, because the merge's inputs still exist.
   const bool is_spare =
       rotten.kind == FileKind::merged &&
       std::ranges::count(listed.merged, rotten.number, &ManifestFile::number) == 0;
@@ -116,14 +116,14 @@ void Store::end_survey() {
   const u64 last_hint = listed.hints.empty() ? 0 : listed.hints.back().number;
   rotation_.start(manifest_of_all(recovery_, options_.members),
                   std::max(recovery_.next_segment(), last_hint + 1));
-  // A copy of the metadata that cannot be read now may name a later manifest at the next start.
+  // A metadata copy that is unreadable now may point to a later manifest after a restart.
   const auto is_later = [&](const FoundFile& found) {
     return found.file.kind == FileKind::manifest && found.file.number > listed.generation;
   };
   const bool may_be_old =
       recovery_.faulty_meta() != 0 && std::ranges::any_of(recovery_.files(), is_later);
   const bool is_last = listed.generation != 0 && !may_be_old;
-  // An earlier repair may have received a part of a snapshot. No manifest has listed that.
+  // Discard the partial snapshot that an interrupted repair may have left. No manifest lists it.
   for (const auto& [file, size] : recovery_.files()) {
     const bool of_snapshot = file.kind == FileKind::merged || file.kind == FileKind::hint;
     if (is_last && of_snapshot && file.number > last_hint) rotation_.discard(file);
@@ -136,7 +136,7 @@ void Store::replace(const SnapshotEdit& snapshot, Term term, Output out) {
   SNOWFLK_ASSERT(survey_.has_value());
   rotation_.set_missing_meta(survey_->missing_meta);
   install(snapshot, out);
-  // The term and the vote stay, unless the new log has a later term.
+  // Keep the term and vote, unless the snapshot has a later term.
   meta_.start(survey_->meta, survey_->missing_meta, out);
   meta_.erase_next(survey_->hiding_meta, out);
   if (term > survey_->meta.term) meta_.set_hard_state(term, NodeId{}, 0);

@@ -1,4 +1,4 @@
-// Drives a store against a disk in memory until the wanted state is durable.
+// Runs a store against an in-memory disk until the requested state is durable.
 #include "core/bitcask/testing/image.hpp"
 
 #include "core/base/assert.hpp"
@@ -24,7 +24,7 @@ class ImageMaker {
     store_.append(index, entry.term, entry.kind, entry.time, entry.payload);
     settle(LogIndex{0});
   }
-  /// Lets time pass, so that the last batch gets its witness and the commit index is written.
+  /// Advances time so that a sync marker is written, which also persists the commit index.
   void close(LogIndex commit) {
     now_ = now_ + Store::kWitnessAfter;
     settle(commit);
@@ -41,7 +41,7 @@ class ImageMaker {
  private:
   Output output() { return {.disk = requests_, .events = events_}; }
 
-  // Performs all disk operations of the store, and all that follow from them.
+  // Executes the store's disk operations until it issues no more.
   void settle(LogIndex commit) {
     store_.flush(now_, commit, output());
     while (!requests_.operations().empty() || !requests_.reads().empty()) {

@@ -1,5 +1,5 @@
-// Makes the files of a directory that holds a given log and hard state. Scenarios start nodes from
-// them. A real store writes the files, so that there is only one writer of the format.
+// Builds a disk image with a given log and hard state, for scenarios to start nodes from. It runs a
+// real `Store`, so the format has only one writer.
 #pragma once
 
 #include <span>

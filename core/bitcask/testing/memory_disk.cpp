@@ -1,4 +1,3 @@
-// The disk that never fails.
 #include "core/bitcask/testing/memory_disk.hpp"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
-// A disk in memory that performs every operation at once and never fails. It makes the files of
-// scenarios, and serves tests. It does not model crashes.
+// A synchronous in-memory disk for tests and disk images. It never fails and does not model
+// crashes.
 #pragma once
 
 #include <map>
@@ -19,7 +19,7 @@ class MemoryDisk {
   explicit MemoryDisk(std::map<FileId, FileBytes> files) : files_(std::move(files)) {}
 
   void perform(const DiskAction& action);
-  /// As many bytes as there are, up to `read.length`. Borrowed until the next operation.
+  /// Returns up to `read.length` bytes, valid until the next operation.
   [[nodiscard]] Bytes read(const DiskRead& read) const;
 
   [[nodiscard]] std::vector<FoundFile> list() const;
