@@ -1,9 +1,8 @@
-// Encodes described structs as bytes, and decodes them: little-endian, fixed layout, no padding.
+// Binary codec for structs declared with SNOWFLK_FIELDS: little-endian, fixed layout, no padding.
 //
-// Layout: the fields in the order of their list. A bool, an enum, an integer and a scalar take
-// their own size; a described struct takes that of its fields; Bytes take a u32 length and the
-// bytes. Any bytes can be decoded: the result is a value or a fault, and nothing beyond them is
-// read.
+// Fields are encoded in list order. A bool, enum, integer or scalar takes its own size, a nested
+// struct is inlined, and `Bytes` is a u32 length followed by the data. Decoding is safe on
+// arbitrary input: it yields a value or an error, and never reads out of bounds.
 #pragma once
 
 #include <bit>
@@ -19,7 +18,7 @@
 namespace snowflk::trace {
 
 SNOWFLK_ENUM(DecodeFault,
-             too_short,  // the bytes end before the fields do
+             too_short,  // the input is truncated
              bad_value   // a bool that is neither 0 nor 1, or an enum value without a name
 );
 
@@ -28,7 +27,8 @@ namespace detail {
 template <class T>
 inline constexpr bool kIsBytes = std::is_same_v<T, Bytes>;
 
-/// If these two are consteval, clang 19 for WebAssembly takes the wrong branch of `if constexpr`.
+/// Whether T has a fixed encoded size. This and size_at_least() must not be consteval, or clang 19
+/// for WebAssembly takes the wrong branch of `if constexpr`.
 template <class T>
 constexpr bool fixed() {
   if constexpr (kIsBytes<T>) {
@@ -40,7 +40,7 @@ constexpr bool fixed() {
   }
 }
 
-/// The encoded size, if all Bytes in it are empty.
+/// The encoded size of T when all its `Bytes` fields are empty.
 template <class T>
 constexpr std::size_t size_at_least() {
   if constexpr (kIsBytes<T>) {
@@ -78,7 +78,7 @@ template <class T>
   requires(detail::fixed<T>())
 inline constexpr std::size_t kEncodedSize = detail::size_at_least<T>();
 
-/// Stores `value` at `at` and returns where it ends. REQUIRES: room for it.
+/// Encodes `value` at `at` and returns the end. REQUIRES: encoded_size(value) writable bytes.
 template <class T>
 std::byte* store(std::byte* at, const T& value) {
   if constexpr (detail::kIsBytes<T>) {
@@ -102,7 +102,7 @@ std::byte* store(std::byte* at, const T& value) {
   }
 }
 
-/// The integer or scalar that lies at `at`. REQUIRES: `at` has that many bytes.
+/// Decodes the integer or scalar at `at`. REQUIRES: sizeof(T) readable bytes.
 template <class T>
 T loaded(const std::byte* at) {
   if constexpr (Scalar<T>) {
@@ -130,7 +130,7 @@ constexpr std::size_t encoded_size(const T& value) {
   }
 }
 
-/// Appends `value` to `out`. Each Bytes in it is shorter than 4 GiB.
+/// Appends the encoded `value` to `out`. REQUIRES: each `Bytes` field is shorter than 4 GiB.
 template <Described T>
 void encode(const T& value, std::vector<std::byte>& out) {
   const std::size_t before = out.size();
@@ -139,13 +139,13 @@ void encode(const T& value, std::vector<std::byte>& out) {
   SNOWFLK_ASSERT(end == out.data() + out.size());
 }
 
-/// Takes values off the front of borrowed bytes. After the first fault every further read fails.
+/// Decodes values sequentially from a buffer that it does not own. Errors are sticky.
 class Reader {
  public:
   explicit Reader(Bytes bytes) : rest_(bytes) {}
 
-  /// Reads into `value`; what it holds after a fault is unspecified. Bytes in it borrow from the
-  /// reader's bytes.
+  /// Decodes into `value`, whose contents are unspecified on error. `Bytes` fields point into the
+  /// input buffer.
   template <class T>
   void read(T& value) {
     if constexpr (detail::fixed<T>()) {
@@ -160,7 +160,7 @@ class Reader {
     }
   }
 
-  /// The next `size` bytes; nothing, and a fault, if there are fewer.
+  /// Consumes `size` bytes. If fewer remain, sets the error and returns an empty span.
   Bytes take(std::size_t size) {
     if (rest_.size() < size) fail(DecodeFault::too_short);
     if (!ok()) return {};
@@ -212,8 +212,7 @@ class Reader {
   bool failed_ = false;
 };
 
-/// Decodes a T from the front of `bytes`, and removes it there. After a fault `bytes` are
-/// unchanged.
+/// Decodes a T from the front of `bytes` and advances past it. On error, `bytes` is unchanged.
 template <Described T>
 std::expected<T, DecodeFault> decode(Bytes& bytes) {
   Reader reader(bytes);

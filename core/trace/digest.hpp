@@ -1,5 +1,5 @@
-// Adds described structs to a digest: field by field, never by their memory, so that padding bytes
-// do not matter.
+// Hashes structs declared with SNOWFLK_FIELDS into a `Digest`. It works field by field rather than
+// on raw memory, so padding bytes do not matter.
 //
 // A number adds one word; Bytes add their length and their words. The name of the struct is added
 // too, so that different events with equal fields have different digests.
@@ -33,7 +33,7 @@ void add(Digest& digest, const T& value) {
   add_field(digest, value);
 }
 
-/// The same for the value that a variant holds. Variants may be nested.
+/// Adds the active alternative of a variant. Variants may be nested.
 template <class... Ts>
 void add(Digest& digest, const std::variant<Ts...>& value) {
   std::visit([&](const auto& held) { add(digest, held); }, value);

@@ -1,4 +1,4 @@
-// Writes described structs as JSON, with a writer that sets the commas.
+// A streaming JSON writer, with support for structs declared with SNOWFLK_FIELDS.
 //
 // Text outside ASCII is written byte by byte as \u00HH, so any bytes give valid JSON and can be
 // recovered. Numbers are written whole, up to 64 bits; a reader that keeps numbers as doubles loses
@@ -18,7 +18,7 @@ namespace snowflk::trace {
 /// Appends `bytes` as a JSON string, quotes included.
 void append_json_string(std::string& out, Bytes bytes);
 
-/// Writes one JSON value into a string that it borrows for its lifetime.
+/// Appends one JSON value to a string, inserting commas as needed. The string must outlive it.
 class JsonWriter {
  public:
   explicit JsonWriter(std::string& out) : out_(&out) {}
@@ -53,7 +53,7 @@ class JsonWriter {
     return *this;
   }
   JsonWriter& null() { return raw("null"); }
-  /// `json` is one JSON value already.
+  /// Appends `json` verbatim. REQUIRES: it is one valid JSON value.
   JsonWriter& raw(std::string_view json) {
     separate();
     *out_ += json;
@@ -66,7 +66,7 @@ class JsonWriter {
     return value(of);
   }
 
-  /// Each field of `described` as a member of the object that is open.
+  /// Writes each field of `described` as a member of the current object.
   template <Described T>
   JsonWriter& members(const T& described) {
     for_each_field(described, [&](std::string_view name, const auto& member_value) {
@@ -125,7 +125,7 @@ void append_json(std::string& out, const T& value) {
   writer.begin_object().member("event", T::kName).members(value).end_object();
 }
 
-/// The same for the value that a variant holds. Variants may be nested.
+/// Appends the active alternative of a variant. Variants may be nested.
 template <class... Ts>
 void append_json(std::string& out, const std::variant<Ts...>& value) {
   std::visit([&](const auto& held) { append_json(out, held); }, value);

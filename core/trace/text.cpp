@@ -1,4 +1,3 @@
-// Numbers and bytes as text.
 #include "core/trace/text.hpp"
 
 #include <algorithm>

@@ -1,7 +1,7 @@
-// Writes a described struct as a line of text: "name key=value key=value".
+// Formats a struct declared with SNOWFLK_FIELDS as one line: "name key=value key=value".
 //
-// Numbers are decimal, enums their names, a struct within a struct "outer.inner=value", bytes a
-// quoted string with escapes. It is for people and for grep; no program reads it back.
+// Numbers are decimal, enums appear by name, nested fields as "outer.inner=value", and bytes as an
+// escaped, quoted string. The format is meant for people and grep, not for parsing.
 #pragma once
 
 #include <charconv>
@@ -13,7 +13,7 @@
 
 namespace snowflk::trace {
 
-/// At most so many bytes of a value are shown. The number of the rest follows: "abc"+17.
+/// Longer values are truncated, and followed by the number of omitted bytes: "abc"+17.
 inline constexpr std::size_t kTextBytesShown = 64;
 
 /// Appends `number` in decimal.
@@ -77,7 +77,7 @@ void append_text(std::string& out, const T& value) {
   append_fields(out, value);
 }
 
-/// The same for the value that a variant holds. Variants may be nested.
+/// Appends the active alternative of a variant. Variants may be nested.
 template <class... Ts>
 void append_text(std::string& out, const std::variant<Ts...>& value) {
   std::visit([&](const auto& held) { append_text(out, held); }, value);

@@ -1,4 +1,4 @@
-// Validates frames: header, checksum, kind and body, and whether the message is possible.
+// Decodes and validates frames: header, checksum, message type and field ranges.
 #include "core/wire/frame.hpp"
 
 #include <algorithm>
@@ -32,7 +32,7 @@ static_assert(
   return header;
 }
 
-/// Checks magic, version and length. Only then can the length be trusted. `minor`: the reader's.
+/// Checks the magic, version and length limit. `minor` is the receiver's protocol version.
 std::optional<FrameFault> judge_preamble(const FrameHeader& header, u16 minor) {
   if (header.magic != kFrameMagic) return FrameFault::magic;
   if (header.major != kFrameMajor) return FrameFault::version;
@@ -45,11 +45,11 @@ u32 frame_crc(Bytes frame) {
   return crc32c(frame.subspan(kFrameHeaderBytes), crc32c(frame.first(kFrameCrcOffset)));
 }
 
-// ---- Is it possible? -----------------------------------------------------------------------
+// ---- Body validation -----------------------------------------------------------------------
 
 bool countable(u64 count) { return count <= kCountMax; }
 
-/// Whether all terms and indexes are small enough that later ones cannot overflow.
+/// Whether all terms and indexes are small enough that incrementing them cannot overflow.
 template <Described T>
 bool countable(const T& body) {
   bool all = true;
@@ -62,7 +62,7 @@ bool countable(const T& body) {
   return all;
 }
 
-/// Decodes a T that must fill `bytes`. False if it does not, or if its fields are impossible.
+/// Decodes a T. Returns false if bytes are missing or left over, or if a field is invalid.
 template <Described T>
 [[gnu::flatten]] bool decode_whole(Bytes bytes, T& into) {
   trace::Reader reader(bytes);
@@ -117,7 +117,7 @@ bool decode_whole(Bytes bytes, AppendEntriesView& into) {
   return decode_append_entries(bytes, into);
 }
 
-/// The minor that has added each kind; UINT16_MAX: there is no such kind.
+/// The protocol version that introduced each message type; UINT16_MAX for unknown types.
 constexpr auto kKnownSince = []<class... T>(std::type_identity<std::variant<T...>>) {
   std::array<u16, UINT8_MAX + 1> since{};
   since.fill(UINT16_MAX);
@@ -138,7 +138,7 @@ bool decode_body(FrameKind kind, Bytes bytes, Body& into) {
   return whole;
 }
 
-/// Checks `bytes` and decodes them into `into`. After a fault, `into` is unspecified.
+/// Validates `bytes` and decodes them into `into`, whose contents are unspecified on error.
 std::optional<FrameFault> decode_into(ClusterId cluster, Bytes bytes, u16 minor, Frame& into) {
   if (bytes.size() < kFrameHeaderBytes) return FrameFault::too_short;
   const FrameHeader header = read_header(bytes);

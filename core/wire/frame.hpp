@@ -1,29 +1,31 @@
-// Frames between peers: their layout, their encoding and their validation.
+// The peer-to-peer wire protocol: frame layout, encoding and validation.
 //
 // A frame is a header of 32 bytes and a body. All numbers are little-endian.
 //
 //   0  magic u32          "SNFK"
-//   4  major u16          equal, or the frame is refused
-//   6  minor u16          at most one apart, or the frame is refused
+//   4  major u16          must equal the receiver's
+//   6  minor u16          protocol version; must be within one of the receiver's
 //   8  cluster u64
 //  16  kind u32           the body's kFrameKind
 //  20  from u32           the sender's NodeId
 //  24  body_length u32
 //  28  crc u32            CRC32C of bytes 0 to 27 and of the body
-//  32  body               the fields of its kind; append_entries goes on with its entries:
+//  32  body               the message's fields; in append_entries, followed by the entries:
 //
 //   entries = row[entry_count] | the payload of each entry, one after another
 //   row     = term u64 | size u32 | kind u8 | time_ms u64
-//   kind    = 1 no_op (size 0) | 2 command | 3 configuration | 128 + N: begins minor N (size 0)
+//   kind    = 1 no_op (size 0) | 2 command | 3 configuration | 128 + N: activates version N (size
+//   0)
 //
-// A body is a described struct that also has a number, kFrameKind, and checks its fields in
-// is_possible(). Codec, names and the words of scenarios follow from that. To add a kind, write its
-// struct and append it to raft::Message or wire::Message. A kind that a new minor adds says so in
-// kSince. tools/reference lists all kinds from these structs and their comments.
+// Each body is a struct with SNOWFLK_FIELDS, a type number `kFrameKind`, and a validation method
+// `is_possible()`. The codec and the message names in scenarios are derived from it. To add a
+// message, define its struct, set `kSince` to the protocol version that introduces it, and append
+// it to raft::Message or wire::Message. tools/reference documents the messages from these structs
+// and their comments.
 //
-// decode() is the only way in. What it returns is well-formed: terms and indexes are at most
-// kCountMax, and every entry lies within the frame. Raft decides whether to believe a message
-// (terms, membership). No I/O, no state.
+// All peer input passes through decode(), whose result is well-formed: terms and indexes are at
+// most `kCountMax`, and every entry lies within the frame. Checks that need state, such as stale
+// terms and membership, are left to Raft. These functions are stateless and do no I/O.
 #pragma once
 
 #include <array>
@@ -48,17 +50,17 @@
 
 namespace snowflk::wire {
 
-inline constexpr u32 kFrameMagic = 0x4b464e53;  // "SNFK" as it lies on the wire
+inline constexpr u32 kFrameMagic = 0x4b464e53;  // "SNFK" in wire byte order
 inline constexpr u16 kFrameMajor = 0;           // 0: the format may change without an upgrade path
 inline constexpr u16 kFrameMinor = 6;
-inline constexpr u16 kFirstMinor = 3;  // the last one in which clusters did not tell minors apart
+inline constexpr u16 kFirstMinor = 3;  // last protocol version without version negotiation
 
-/// The number of a kind of frame. It has no enumerators: see kKindOf.
+/// A message type number. There are no enumerators; use `kKindOf`.
 enum class FrameKind : u8 {};
 /// The kind of frame whose body is a T.
 template <class T>
 inline constexpr FrameKind kKindOf{T::kFrameKind};
-/// The minor that has added this kind; 0: kFirstMinor has it.
+/// The protocol version that introduced message T; 0 if it already existed in `kFirstMinor`.
 template <class T>
 inline constexpr u16 kSinceOf = [] {
   if constexpr (requires { T::kSince; }) return u16{T::kSince};
@@ -87,22 +89,22 @@ inline constexpr std::size_t kEntryRowKind = 12;
 inline constexpr std::size_t kEntryRowTime = 13;
 
 // ---- Bodies --------------------------------------------------------------------------------
-// Raft's messages are in core/raft/messages.hpp, those about disks in storage_messages.hpp, those
-// that check a member's data in audit_messages.hpp.
+// Further messages are in core/raft/messages.hpp (Raft), storage_messages.hpp (repair and full
+// disks) and audit_messages.hpp (divergence detection).
 
-/// The first frame on a link, in both directions: who sends (the header's `from`), and to whom.
+/// The handshake: the first frame in each direction of a connection. Identifies both ends.
 struct Hello {
   static constexpr std::string_view kName = "hello";
   static constexpr u8 kFrameKind = 1;
   NodeId to;
-  u64 members = 0;  // hash64 of the founders, a u32 each, ascending; equal at both ends
+  u64 members = 0;  // hash64 of the initial members (u32 each, ascending); must match
   SNOWFLK_FIELDS(Hello, to, members);
   [[nodiscard]] constexpr bool is_possible() const { return !to.nobody(); }
 };
-/// A hash of a cluster's members, which are in ascending order.
+/// Returns the hash for `Hello::members`. REQUIRES: `members` is ascending.
 u64 members_hash(std::span<const NodeId> members);
 
-/// Tests a link. The receiver returns it with `answer` set and the same token.
+/// A liveness probe. The receiver echoes it with `answer` set.
 struct Ping {
   static constexpr std::string_view kName = "ping";
   static constexpr u8 kFrameKind = 2;
@@ -112,12 +114,12 @@ struct Ping {
   [[nodiscard]] static constexpr bool is_possible() { return true; }
 };
 
-/// A client's command on its way to the leader. The sender chooses `id`; the reply carries it.
+/// A client command forwarded to the leader. The sender chooses `id`, and the reply echoes it.
 struct Forward {
   static constexpr std::string_view kName = "forward";
   static constexpr u8 kFrameKind = 20;
   u64 id = 0;
-  Bytes command;  // any bytes; the state machine validates them
+  Bytes command;  // opaque here; the state machine validates it
   SNOWFLK_FIELDS(Forward, id, command);
   [[nodiscard]] static constexpr bool is_possible() { return true; }
 };
@@ -130,112 +132,114 @@ struct ForwardReply {
   [[nodiscard]] static constexpr bool is_possible() { return true; }
 };
 
-/// Which directories the sender knows (core/node/membership/member_directories.hpp).
+/// The members' data directory ids as known to the sender. Used to detect a node that lost its disk
+/// (core/node/membership/member_directories.hpp).
 struct Introduction {
   static constexpr std::string_view kName = "introduction";
   static constexpr u8 kFrameKind = 22;
-  static constexpr u16 kSince = 4;  // the minor that has added it
-  Term term;                        // the sender's
-  LogIndex as_of;                   // of the last entry that has replaced a member
-  bool begun = false;               // its cluster has begun, as far as it knows
-  bool early = false;               // its directory was made before there were ids
-  Bytes ids;                        // a u64 for each member, ascending; 0: not known
+  static constexpr u16 kSince = 4;
+  Term term;           // the sender's current term
+  LogIndex as_of;      // index of the last directory replacement
+  bool begun = false;  // the sender knows that bootstrap is complete
+  bool early = false;  // the sender's directory predates directory ids
+  Bytes ids;           // one u64 per member, in id order; 0 if unknown
   SNOWFLK_FIELDS(Introduction, term, as_of, begun, early, ids);
   [[nodiscard]] constexpr bool is_possible() const {
     return !ids.empty() && ids.size() % sizeof(u64) == 0;
   }
 };
 
-/// Replaces the introduction between nodes of minor 5. It is the first frame of the core
-/// on each connection: no vote and no acknowledgement counts before it.
+/// Supersedes `introduction` from protocol version 5. It is the first frame that the core sends on
+/// a connection; votes and acknowledgements are ignored until it has arrived.
 struct Directories {
   static constexpr std::string_view kName = "directories";
   static constexpr u8 kFrameKind = 30;
   static constexpr u16 kSince = 5;
   Term term{};
-  LogIndex as_of{};     // of the last entry that has replaced or changed members
-  Term as_of_term{};    // of that entry; 0: the members have never changed
+  LogIndex as_of{};     // index of the last membership change or directory replacement
+  Term as_of_term{};    // term of that entry; 0 if the membership has never changed
   LogIndex restored{};  // the last entry of the backup from which the cluster was restored
   u64 own = 0;          // the id of the sender's directory
   bool begun = false;
   bool early = false;
-  bool damaged = false;  // The sender does not know the current term, so it admits no directory.
-  bool asks = false;     // It has not got this frame on this connection, and wants it.
-  Bytes members{};       // rows of `known`, as in the ids files
+  // The sender is corrupt and does not know the current term, so it cannot admit a new directory.
+  bool damaged = false;
+  bool asks = false;  // requests the receiver's `directories` frame
+  Bytes members{};    // `known` rows, encoded as in the ids files
   SNOWFLK_FIELDS(Directories, term, as_of, as_of_term, restored, own, begun, early, damaged, asks,
                  members);
   [[nodiscard]] constexpr bool is_possible() const { return own != 0 && !members.empty(); }
 };
 
-/// What a server says of itself for `snowflk status`. The core ignores it.
+/// A server's status text for `snowflk status`. The core ignores it.
 struct Report {
   static constexpr std::string_view kName = "report";
   static constexpr u8 kFrameKind = 36;
   static constexpr u16 kSince = 5;
   static constexpr std::size_t kTextBytesMax = 8192;
-  bool asks = false;  // The sender wants the receiver's.
+  bool asks = false;  // requests the receiver's report
   Bytes text{};       // at most 8192 bytes
   SNOWFLK_FIELDS(Report, asks, text);
   [[nodiscard]] constexpr bool is_possible() const { return text.size() <= kTextBytesMax; }
 };
 
-/// What the sender replicates (core/typed/description.hpp). Follows the hello of a program with a
-/// user's type; the key-value store sends none.
+/// Describes the user-defined type that the sender replicates (core/typed/description.hpp). Sent
+/// after `hello`; the key-value store does not send it.
 struct Replicates {
   static constexpr std::string_view kName = "replicates";
   static constexpr u8 kFrameKind = 23;
   static constexpr u16 kSince = 4;
-  Bytes type;  // its name and commands, a line each, in the version that the directory has begun
+  Bytes type;  // the type's name and commands, one per line, in the directory's active version
   SNOWFLK_FIELDS(Replicates, type);
   [[nodiscard]] constexpr bool is_possible() const { return !type.empty(); }
 };
 
-/// The newest version of its type that the sender has (core/node/membership/type_versions.hpp). A
-/// program that has only version 1 sends none.
+/// The newest version of the user-defined type that the sender supports
+/// (core/node/membership/type_versions.hpp). Not sent if that is version 1.
 struct TypeVersion {
   static constexpr std::string_view kName = "type_version";
   static constexpr u8 kFrameKind = 37;
   static constexpr u16 kSince = 5;
   u32 newest = 0;
   u64 mark = 0;       // a hash of that version's commands and fields
-  bool asks = false;  // The sender wants the receiver's.
+  bool asks = false;  // requests the receiver's version
   SNOWFLK_FIELDS(TypeVersion, newest, mark, asks);
   [[nodiscard]] constexpr bool is_possible() const { return newest != 0; }
 };
 
-/// The wall clock of the sender (core/node/replication/log_clock.hpp). A voter sends it before its
-/// vote, and a leader asks for it if one of the two has no ClockProbe.
+/// The sender's wall-clock time (core/node/replication/log_clock.hpp). A voter sends it before its
+/// vote. A leader requests it if either side does not support `clock_probe`.
 struct ClockReading {
   static constexpr std::string_view kName = "clock_reading";
   static constexpr u8 kFrameKind = 38;
   static constexpr u16 kSince = 5;
   WallTime wall{};
-  bool asks = false;  // The sender wants the receiver's.
+  bool asks = false;  // requests the receiver's time
   SNOWFLK_FIELDS(ClockReading, wall, asks);
   [[nodiscard]] static constexpr bool is_possible() { return true; }
 };
 
-/// A leader asks for a wall clock, or gets it. The answer repeats `term` and `asked`, so the leader
-/// knows how old it can be.
+/// A leader's request for a peer's wall-clock time, or the response. The response echoes `term` and
+/// `asked`, so the leader can bound the age of the sample.
 struct ClockProbe {
   static constexpr std::string_view kName = "clock_probe";
   static constexpr u8 kFrameKind = 39;
   static constexpr u16 kSince = 6;
   Term term{};
-  Instant asked{};  // by the leader's monotonic clock
+  Instant asked{};  // request time on the leader's monotonic clock
   WallTime wall{};
   bool asks = false;
   SNOWFLK_FIELDS(ClockProbe, term, asked, wall, asks);
   [[nodiscard]] constexpr bool is_possible() const { return asked.value >= 0; }
 };
 
-/// A part of the leader's snapshot (§7). Parts count 0, 1, 2 …; the last one has the rest of the
-/// state.
+/// One chunk of the leader's snapshot (§7). Chunks are numbered from 0, and the last one carries
+/// the state other than keys.
 struct InstallSnapshot {
   static constexpr std::string_view kName = "install_snapshot";
   static constexpr u8 kFrameKind = 13;
   static constexpr u16 kSince = 4;
-  Term term;                     // the leader's
+  Term term;                     // the leader's term
   LogIndex last_included_index;  // "the snapshot replaces all entries up through this index"
   Term last_included_term;
   u64 part = 0;
@@ -247,15 +251,15 @@ struct InstallSnapshot {
            last_included_term <= term;
   }
 };
-/// A part of a snapshot whose data are a piece of a state that is too large for one part. It is
-/// answered like any part.
+/// A snapshot chunk that carries a fragment of a state too large for one chunk. It is acknowledged
+/// with `install_snapshot_reply`.
 struct InstallState {
   static constexpr std::string_view kName = "install_state";
   static constexpr u8 kFrameKind = 29;
   static constexpr u16 kSince = 5;
   InstallSnapshot part;
-  u64 offset = 0;  // of the piece in the state
-  u64 hash = 0;    // of the whole state
+  u64 offset = 0;  // offset of this fragment in the state
+  u64 hash = 0;    // hash of the whole state
   SNOWFLK_FIELDS(InstallState, part, offset, hash);
   [[nodiscard]] constexpr bool is_possible() const {
     return part.is_possible() && offset < UINT32_MAX / 2;
@@ -267,33 +271,33 @@ struct InstallSnapshotReply {
   static constexpr u16 kSince = 4;
   Term term;
   LogIndex last_included_index;
-  u64 next_part = 0;       // that the follower waits for
-  bool installed = false;  // its log has all entries up to that index
+  u64 next_part = 0;       // the chunk that the follower expects next
+  bool installed = false;  // the follower has everything up to `last_included_index`
   SNOWFLK_FIELDS(InstallSnapshotReply, term, last_included_index, next_part, installed);
   [[nodiscard]] constexpr bool is_possible() const {
     return term.value > 0 && last_included_index.value > 0;
   }
 };
 
-/// The messages between nodes that are not Raft's.
+/// All peer messages that are not in `raft::Message`.
 using Message =
     std::variant<Forward, ForwardReply, Hello, Ping, Introduction, Replicates, InstallSnapshot,
                  InstallSnapshotReply, Repair, RepairReply, Rebuild, RebuildReply, Room, Compare,
                  CompareReply, Compared, Acknowledged, InstallState, Behind, NoRoom, Directories,
                  Report, TypeVersion, ClockReading, ClockProbe>;
 
-/// An entry on the wire: Raft's row, the time at which its leader made it, and its payload.
+/// A log entry on the wire: its Raft metadata, the leader's timestamp and the payload.
 struct Entry {
   raft::EntryInfo info;
   u64 time_ms = 0;
   Bytes payload;  // info.size bytes
-  // The payload is borrowed: it is part of its owner's state.
+  // `payload` is a view; its bytes are part of the state of the object that owns them.
   SNOWFLK_STATE(info, time_ms, SNOWFLK_NOT_STATE(payload));
 };
 
-/// AppendEntries with its entries, read from the frame where they lie. Body: the message's fields;
-/// entry_count rows of {term u64, size u32, kind u8, time_ms u64}; the payloads, one after another.
-/// Borrows the frame. All bounds were checked when it was decoded.
+/// A zero-copy view of an AppendEntries frame, which must outlive it. The body holds the message
+/// fields, `entry_count` rows of {term u64, size u32, kind u8, time_ms u64}, and the concatenated
+/// payloads. All bounds were checked during decoding.
 class AppendEntriesView {
  public:
   static constexpr std::string_view kName = raft::AppendEntries::kName;
@@ -309,8 +313,7 @@ class AppendEntriesView {
             .kind = static_cast<raft::EntryKind>(at[kEntryRowKind])};
   }
   [[nodiscard]] u64 time_ms(u32 i) const { return trace::loaded<u64>(row(i) + kEntryRowTime); }
-  /// The newest version that its entries are for (raft::version_of), or need; 0: any version takes
-  /// them.
+  /// The minimum protocol version needed to accept these entries (`raft::version_of`); 0 if any.
   [[nodiscard]] u16 version() const { return version_; }
   /// All payloads, one after another, in the order of the entries.
   [[nodiscard]] Bytes payloads() const { return payloads_; }
@@ -325,7 +328,7 @@ class AppendEntriesView {
       at += row.size;
     }
   }
-  /// Replaces `infos` by the rows of all entries.
+  /// Replaces the contents of `infos` with the metadata of all entries.
   void copy_infos(std::vector<raft::EntryInfo>& infos) const;
 
  private:
@@ -356,8 +359,8 @@ struct BodyOf<std::variant<R...>, std::variant<M...>> {
 /// A received message: any of raft::Message or wire::Message.
 using Body = detail::BodyOf<raft::Message, Message>::Type;
 
-/// Calls visit(std::type_identity<T>{}) with the T of Body whose kind is `kind`. False if none has
-/// it.
+/// Calls visit(std::type_identity<T>{}) for the alternative T of `Body` that matches `kind`.
+/// Returns false if there is none.
 template <class Visit>
 constexpr bool visit_kind(FrameKind kind, Visit&& visit) {
   return [&]<class... T>(std::type_identity<std::variant<T...>>) {
@@ -378,27 +381,26 @@ inline constexpr auto kFrameKinds = []<class... T>(std::type_identity<std::varia
 
 struct Frame {
   NodeId from;
-  u16 minor = 0;  // the sender's
-  Body body;      // borrows the bytes that were decoded
+  u16 minor = 0;  // the sender's protocol version
+  Body body;      // points into the decoded buffer
 };
 
-/// Checks and decodes `bytes`, which must be exactly one frame. They may come from anybody.
-/// `minor`: the reader's. A reader of an earlier minor lacks what later ones have added.
+/// Validates and decodes the untrusted `bytes`, which must be exactly one frame. `minor` is the
+/// receiver's protocol version; messages and entries introduced after it are rejected.
 std::expected<Frame, FrameFault> decode(ClusterId cluster, Bytes bytes, u16 minor = kFrameMinor);
 
-/// The kind in the header of `frame`. Nothing if the header is incomplete or its kind is unknown.
-/// The rest of the frame is not checked: this only sorts frames cheaply.
+/// Peeks at the message type without validating the frame. Returns nullopt if the header is
+/// incomplete or the type is unknown.
 std::optional<FrameKind> frame_kind(Bytes frame);
 
-/// The minor in the header of `frame`. Nothing if the header is incomplete.
+/// Peeks at the sender's protocol version. Returns nullopt if the header is incomplete.
 std::optional<u16> frame_minor(Bytes frame);
 
-/// The length of the frame at the front of `stream`; nothing while too little of it is there. After
-/// a fault (magic, version, too_long or cluster) the stream must be closed, because nobody can tell
-/// where its next frame begins.
+/// Returns the length of the first frame in `stream`, or nullopt if its header is incomplete. On an
+/// error (magic, version, too_long or cluster), framing is lost and the connection must be closed.
 std::expected<std::optional<u32>, FrameFault> frame_length(ClusterId cluster, Bytes stream);
 
-// ---- Making frames -------------------------------------------------------------------------
+// ---- Encoding ------------------------------------------------------------------------------
 
 /// The sender of a frame.
 struct Sender {
@@ -407,8 +409,8 @@ struct Sender {
   u16 minor = kFrameMinor;
 };
 
-// Each appends one frame to `out` and leaves the rest of it as it is: many frames may share one
-// buffer. REQUIRES: the frame is no longer than kFrameBytesMax.
+// Each overload appends one frame to `out`, so several frames can share a buffer. REQUIRES: the
+// frame is no longer than `kFrameBytesMax`.
 void encode(Sender sender, const Message& message, std::vector<std::byte>& out);
 /// REQUIRES: an AppendEntries has no entries (entry_count == 0).
 void encode(Sender sender, const raft::Message& message, std::vector<std::byte>& out);
@@ -417,7 +419,7 @@ void encode(Sender sender, const raft::Message& message, std::vector<std::byte>&
 void encode(Sender sender, const raft::AppendEntries& message, std::span<const Entry> entries,
             std::vector<std::byte>& out);
 
-/// The length of a frame of AppendEntries with `count` entries of `payload_bytes` in all.
+/// The size of an AppendEntries frame with `count` entries whose payloads total `payload_bytes`.
 [[nodiscard]] u64 append_entries_frame_bytes(u64 count, u64 payload_bytes);
 
 }  // namespace snowflk::wire

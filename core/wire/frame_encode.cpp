@@ -1,4 +1,4 @@
-// Making frames: header, body and checksum, appended to the caller's buffer.
+// Encodes frames into the caller's buffer.
 #include <algorithm>
 #include <array>
 
@@ -24,7 +24,7 @@ void seal(Sender sender, FrameKind kind, MutableBytes frame) {
   trace::store(frame.data() + kFrameCrcOffset, crc);
 }
 
-/// Writes a frame with `body` into `frame`, which has exactly its length.
+/// Encodes `body` and its header into `frame`, which must have exactly the right size.
 template <Described T>
 void write_plain(Sender sender, const T& body, MutableBytes frame) {
   const std::byte* end = trace::store(frame.data() + kFrameHeaderBytes, body);
@@ -78,8 +78,7 @@ void encode(Sender sender, const raft::AppendEntries& message, std::span<const E
     at = trace::store(trace::store(at, entry.info), entry.time_ms);
   }
   SNOWFLK_ASSERT(at == out.data() + out.size());
-  // insert writes each byte once; resize would write zeros first. The room is reserved, so nothing
-  // moves.
+  // insert() avoids the zero fill of resize(). The capacity is reserved, so it does not reallocate.
   for (const Entry& entry : entries) {
     out.insert(out.end(), entry.payload.begin(), entry.payload.end());
   }

@@ -1,4 +1,4 @@
-// Why a frame of a peer failed validation.
+// Reasons why a frame from a peer fails validation.
 #pragma once
 
 #include <string_view>
@@ -9,22 +9,22 @@
 namespace snowflk::wire {
 
 SNOWFLK_ENUM(FrameFault,
-             too_short,  // fewer bytes than a header, or than the length in it
-             too_long,   // more bytes than that, or a length above the limit
-             magic,      // not a frame of snowflk
-             version,    // of a version that differs from ours by more than one
-             cluster,    // of another cluster
-             kind,       // of a kind that this version does not know
+             too_short,  // shorter than a header, or than its declared length
+             too_long,   // longer than its declared length, or than the limit
+             magic,      // wrong magic number
+             version,    // incompatible protocol version
+             cluster,    // wrong cluster id
+             kind,       // unknown message type
              checksum,   // the CRC does not match
-             body,       // fields that say something impossible
-             sender,     // the sender has no id
-             entry       // an entry that begins a version later than ours
+             body,       // malformed body or invalid field values
+             sender,     // the sender's id is 0
+             entry       // a log entry needs a newer protocol version
 );
 
-/// Whether to close a stream that carried such a frame. A peer that is one version ahead may send
-/// kinds or entries that ours does not know: such a frame is whole, and the stream goes on behind
-/// it. After any other fault the peer cannot be trusted, or nobody can tell where the next frame
-/// begins. (GCC and Clang pass such an enum by value differently, and tools/coverage mixes them.)
+/// Whether this error requires closing the connection. A peer one version ahead may send unknown
+/// message types or entries; such frames are simply skipped. After any other error, the peer cannot
+/// be trusted or framing is lost. (The parameter is a reference because GCC and Clang pass small
+/// enums by value differently, and tools/coverage links code from both.)
 bool ends_stream(const FrameFault& fault);
 
 }  // namespace snowflk::wire

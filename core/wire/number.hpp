@@ -1,4 +1,4 @@
-// Parses integers by Redis' rules: lengths in the protocol, and values that INCR counts.
+// Parses integers by Redis' rules, for RESP lengths and for values used by INCR.
 #pragma once
 
 #include <optional>
@@ -8,13 +8,13 @@
 
 namespace snowflk::wire {
 
-/// Reads all of `text` as an integer: an optional minus, then digits without a leading zero.
-/// Nothing if it has blanks or a plus, is "-0", or does not fit in 64 bits.
+/// Parses all of `text` as an optional minus sign followed by digits without a leading zero.
+/// Returns nullopt for anything else, for "-0", and on overflow.
 inline std::optional<i64> parse_integer(std::string_view text) {
   const std::string_view digits = text.starts_with('-') ? text.substr(1) : text;
   if (digits.empty() || digits.size() > 19) return std::nullopt;
   if (digits.front() == '0' && text != "0") return std::nullopt;
-  u64 number = 0;  // It holds any 19 digits.
+  u64 number = 0;  // 19 digits cannot overflow a u64.
   for (const char digit : digits) {
     if (digit < '0' || digit > '9') return std::nullopt;
     number = number * 10 + static_cast<u64>(digit - '0');

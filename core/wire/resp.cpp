@@ -1,4 +1,3 @@
-// Parses requests: lines, counts, bulks, and words in quotes.
 #include "core/wire/resp.hpp"
 
 #include <algorithm>
@@ -36,12 +35,12 @@ class WordReader {
  public:
   WordReader(std::string_view line, std::vector<std::byte>& out) : line_(line), out_(&out) {}
 
-  /// False: the line is over.
+  /// Returns false at the end of the line.
   bool skip_blanks() {
     while (at_ < line_.size() && is_blank(line_[at_])) ++at_;
     return at_ < line_.size();
   }
-  /// False: the quotes are broken.
+  /// Reads one word. Returns false if its quoting is malformed.
   bool word() {
     while (at_ < line_.size() && !is_blank(line_[at_])) {
       const char letter = line_[at_++];
@@ -155,8 +154,8 @@ void RequestParser::restart() {
   returned_ = false;
 }
 
-/// Parses the next part of a request: its first line or its next bulk. An empty line or an empty
-/// array is no request: its bytes are consumed, and the next request begins after them.
+/// Parses the next part of a request: its first line or its next bulk string. Empty lines and empty
+/// arrays are skipped.
 RequestParser::Step RequestParser::start(Bytes unread, RequestLimits limits) {
   if (bulks_left_ > 0) return bulk(unread, limits);
   if (at_ >= unread.size()) {
@@ -281,7 +280,7 @@ RequestParser::Step RequestParser::bulk_head(Bytes unread, RequestLimits limits)
 RequestParser::Step RequestParser::unexpected(std::byte got) {
   std::string why = "expected '$', got '";
   const char letter = static_cast<char>(got);
-  why += letter == '\r' || letter == '\n' ? ' ' : letter;  // An error is one line.
+  why += letter == '\r' || letter == '\n' ? ' ' : letter;  // Error replies must be a single line.
   why += '\'';
   return fail(why);
 }

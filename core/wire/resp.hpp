@@ -1,8 +1,8 @@
-// Parses the requests of a client: RESP arrays of bulks, and inline commands (a line of words, with
-// quotes). No I/O, no copies.
+// Parses client requests in the Redis protocol (RESP): arrays of bulk strings, and inline commands
+// (a line of optionally quoted words). It does no I/O and does not copy bulk strings.
 //
-// Limits and errors are those of Redis (networking.c). After a fault nobody can know where the next
-// request begins: send fault() to the client and close the connection.
+// Limits and error messages follow Redis (networking.c). After an error, framing is lost: send
+// fault() to the client and close the connection.
 #pragma once
 
 #include <span>
@@ -33,19 +33,19 @@ class Words {
 /// if something other than whitespace follows a closing quote.
 bool split_line(std::string_view line, Words& words);
 
-/// The rules for one connection.
+/// Per-connection parsing limits.
 struct RequestLimits {
-  bool authenticated = true;  // if not, only small requests are read
+  bool authenticated = true;  // if false, only small requests are accepted
 };
 
-/// Parses the requests of one connection, also when they arrive in pieces: each call is given all
-/// bytes that are unread so far. Looks at each byte only once. A copyable value.
+/// An incremental request parser for one connection. It resumes where it stopped, so a request that
+/// arrives in fragments is not rescanned.
 class RequestParser {
  public:
   enum class Status : u8 {
     need_more,  // no whole request yet
-    request,    // args() are one request
-    fault,      // fault() says why; all later calls return this, too
+    request,    // args() returns a complete request
+    fault,      // protocol error (see fault()); all later calls fail too
   };
 
   /// `unread`: all bytes of the connection that are not consumed yet, including those of earlier
@@ -55,16 +55,16 @@ class RequestParser {
   /// Returns how many bytes the last parse() consumed: any empty lines, and a complete request.
   [[nodiscard]] std::size_t consumed() const { return consumed_; }
 
-  /// The words of the request, at least one. They borrow the bytes given to parse(), or this
-  /// parser, until the next call of parse().
+  /// Returns the command name and its arguments. They point into `unread` or into this parser, and
+  /// are valid until the next parse().
   std::span<const Bytes> args(Bytes unread);
 
-  /// The memory that it holds for the words of a request.
+  /// Heap memory used for the argument lists.
   [[nodiscard]] std::size_t held_bytes() const {
     return ranges_.capacity() * sizeof(Range) + args_.capacity() * sizeof(Bytes);
   }
 
-  /// "ERR Protocol error: …", to be sent as an error. REQUIRES: a fault.
+  /// The error to send to the client: "ERR Protocol error: …". REQUIRES: parse() returned `fault`.
   [[nodiscard]] std::string_view fault() const { return fault_; }
 
  private:
@@ -92,8 +92,8 @@ class RequestParser {
   std::size_t consumed_ = 0;
   std::size_t at_ = 0;       // the first byte not parsed yet
   std::size_t scanned_ = 0;  // The search for a newline resumes here.
-  u32 bulks_left_ = 0;       // of the array that is being read
-  i64 bulk_size_ = -1;       // of the bulk that is being read; -1: its length comes next
+  u32 bulks_left_ = 0;       // elements remaining in the current array
+  i64 bulk_size_ = -1;       // length of the current bulk string; -1 if not parsed yet
   bool inline_ = false;      // the request just returned was an inline command
   bool returned_ = false;    // the last call returned a request
 };

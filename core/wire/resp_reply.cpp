@@ -17,7 +17,7 @@ void append_text(std::vector<std::byte>& out, std::string_view text) {
   out.insert(out.end(), bytes.begin(), bytes.end());
 }
 
-/// Appends a type, a number and a line end.
+/// Appends a type byte, a number and CRLF.
 template <std::integral I>
 void append_head(std::vector<std::byte>& out, char type, I number) {
   char head[24] = {type};
@@ -96,7 +96,7 @@ namespace {
 
 enum class Framing : u8 { line, sized, counted, none };
 
-/// What follows the first byte of a value.
+/// Returns how a value with this type byte is delimited.
 Framing framing_of(char type) {
   switch (type) {
     case '+':
@@ -125,7 +125,7 @@ RespValue integer_value(RespValue::Kind kind, i64 number) {
   return RespValue{.kind = kind, .integer = number, .text = {}, .items = {}};
 }
 
-/// The value in one line; nothing if the line is not of that type.
+/// Parses a single-line value. Returns nullopt if `line` is invalid for `type`.
 std::optional<RespValue> line_value(char type, std::string_view line) {
   using enum RespValue::Kind;
   switch (type) {
@@ -171,7 +171,7 @@ bool ReplyParser::item(Bytes unread) {
   const std::string_view all = as_text(unread);
   const std::size_t end = all.find("\r\n", std::max(at_, scanned_));
   if (end == std::string_view::npos) {
-    // The last byte may be the first half of a line end.
+    // The last byte may be the CR of a CRLF.
     scanned_ = unread.empty() ? 0 : unread.size() - 1;
     if (unread.size() - at_ > kBulkBytesMax) return fail("a line that is too long");
     return false;
@@ -271,7 +271,7 @@ struct Level {
   const RespValue* value;
   std::size_t next;
   std::size_t indent;
-  std::size_t width;  // of the numbers of its items
+  std::size_t width;  // digits in the largest item number
 
   [[nodiscard]] bool map() const { return value->kind == RespValue::Kind::map; }
 };

@@ -16,7 +16,7 @@ namespace snowflk::wire {
 /// The version of the protocol that a connection uses (HELLO 3).
 enum class Protocol : u8 { resp2 = 2, resp3 = 3 };
 
-// Each appends to `out`. Simple texts and errors are one line: a line end in them becomes a blank.
+// Each function appends to `out`. In simple strings and errors, line breaks become spaces.
 void append_simple(std::vector<std::byte>& out, std::string_view text);  // +OK
 void append_error(std::vector<std::byte>& out, std::string_view text);   // -ERR …, with its code
 void append_integer(std::vector<std::byte>& out, i64 number);
@@ -26,17 +26,17 @@ inline void append_bulk(std::vector<std::byte>& out, std::string_view text) {
 }
 void append_null(std::vector<std::byte>& out, Protocol protocol);        // $-1, or _
 void append_null_array(std::vector<std::byte>& out, Protocol protocol);  // *-1, or _
-/// `count` values follow.
+/// Appends an array header; the caller appends `count` values.
 void append_array(std::vector<std::byte>& out, u64 count);
-/// `pairs` keys and values follow, in turn. RESP2: an array of twice as many.
+/// Appends a map header; the caller appends alternating keys and values. An array in RESP2.
 void append_map(std::vector<std::byte>& out, u64 pairs, Protocol protocol);
-/// `count` values follow. RESP2: an array.
+/// Appends a set header; the caller appends `count` values. An array in RESP2.
 void append_set(std::vector<std::byte>& out, u64 count, Protocol protocol);
-/// A request: an array of bulks.
+/// Appends a request, encoded as an array of bulk strings.
 void append_request(std::vector<std::byte>& out, std::span<const Bytes> args);
 void append_request(std::vector<std::byte>& out, std::span<const std::string_view> args);
 
-/// A parsed reply. Types of RESP with the same meaning are one kind here.
+/// A parsed reply. Equivalent RESP types share one `Kind`.
 struct RespValue {
   enum class Kind : u8 {
     null,     // $-1, *-1, _
@@ -60,10 +60,11 @@ struct RespValue {
 };
 std::string_view name_of(RespValue::Kind kind);
 
-/// As redis-cli prints it: `"text"`, `(integer) 1`, `(nil)`, `(error) ERR …`, `1) …`. No line end.
+/// Formats `value` like redis-cli: `"text"`, `(integer) 1`, `(nil)`, `(error) ERR …`, `1) …`. There
+/// is no trailing newline.
 std::string to_text(const RespValue& value);
 
-/// Parses replies that arrive in pieces, as RequestParser does. A copyable value.
+/// An incremental reply parser, used like `RequestParser`.
 class ReplyParser {
  public:
   enum class Status : u8 { need_more, reply, fault };
@@ -74,7 +75,7 @@ class ReplyParser {
   /// REQUIRES: parse() has just returned `reply`.
   [[nodiscard]] const RespValue& reply() const { return reply_; }
   RespValue take() { return std::move(reply_); }
-  /// REQUIRES: a fault.
+  /// The error message. REQUIRES: parse() returned `fault`.
   [[nodiscard]] std::string_view fault() const { return fault_; }
 
  private:
@@ -82,7 +83,7 @@ class ReplyParser {
     RespValue value;
     u64 left = 0;
   };
-  /// Parses one value's head and its text. False: more bytes are needed, or there is a fault.
+  /// Parses the next line or bulk payload. Returns false on error or if more bytes are needed.
   bool item(Bytes unread);
   bool begin(char type, std::string_view line);
   bool begin_sized(char type, std::string_view line);

@@ -1,4 +1,4 @@
-// What nodes tell each other of their disks: damage, and lack of room. Bodies as in frame.hpp.
+// Peer messages for corruption repair and full disks. See frame.hpp for framing.
 #pragma once
 
 #include <string_view>
@@ -10,12 +10,13 @@
 
 namespace snowflk::wire {
 
-/// Asks for a copy of what is damaged at the sender (core/node/repair/block_repair.hpp).
+/// Requests a copy of an entry or value that is corrupt on the sender's disk
+/// (core/node/repair/block_repair.hpp).
 struct Repair {
   static constexpr std::string_view kName = "repair";
   static constexpr u8 kFrameKind = 16;
   static constexpr u16 kSince = 4;
-  LogIndex index;  // of an entry; 0: the value of `key` is wanted
+  LogIndex index;  // the requested entry; 0 requests the value of `key`
   Bytes key;
   SNOWFLK_FIELDS(Repair, index, key);
   [[nodiscard]] constexpr bool is_possible() const { return index.value == 0 || key.empty(); }
@@ -25,9 +26,9 @@ struct RepairReply {
   static constexpr std::string_view kName = "repair_reply";
   static constexpr u8 kFrameKind = 17;
   static constexpr u16 kSince = 4;
-  LogIndex index{};    // as asked
+  LogIndex index{};    // echoed from the request
   bool found = false;  // the sender has an intact copy
-  Term entry_term{};   // these three are 0 for a value
+  Term entry_term{};   // this and the next two fields are 0 if `data` is a value
   u64 time_ms = 0;
   u8 entry_kind = 0;
   Bytes data{};  // the entry's payload, or the value
@@ -41,14 +42,14 @@ struct Rebuild {
   static constexpr std::string_view kName = "rebuild";
   static constexpr u8 kFrameKind = 18;
   static constexpr u16 kSince = 4;
-  u64 token = 0;    // drawn for each repair
-  Term last_term;   // in which the sender may have acknowledged entries
-  u64 members = 0;  // as in Hello: a damaged manifest cannot confirm them
+  u64 token = 0;    // random id of this repair
+  Term last_term;   // last term in which the sender may have acknowledged entries
+  u64 members = 0;  // as in `hello`; the sender cannot check it against a corrupt manifest
   SNOWFLK_FIELDS(Rebuild, token, last_term, members);
   [[nodiscard]] static constexpr bool is_possible() { return true; }
 };
 
-/// The end of the leader's log when it first heard of that token.
+/// The leader's last log entry at the time when it first saw `token`.
 struct RebuildReply {
   static constexpr std::string_view kName = "rebuild_reply";
   static constexpr u8 kFrameKind = 19;
@@ -62,7 +63,7 @@ struct RebuildReply {
   }
 };
 
-/// Whether the sender's disk is full. A full node repeats this in each heartbeat interval.
+/// Reports whether the sender's disk is full. Repeated every heartbeat interval while it is.
 struct Room {
   static constexpr std::string_view kName = "room";
   static constexpr u8 kFrameKind = 24;
@@ -72,29 +73,29 @@ struct Room {
   [[nodiscard]] static constexpr bool is_possible() { return true; }
 };
 
-/// In each heartbeat interval, a leader sends this to a follower that needs a snapshot, or that is
-/// full and lacks entries.
+/// Sent by the leader every heartbeat interval to a follower that needs a snapshot, or that lags
+/// because its disk is full.
 struct Behind {
   static constexpr std::string_view kName = "behind";
   static constexpr u8 kFrameKind = 31;
   static constexpr u16 kSince = 5;
-  /// A committed entry that a majority without the follower has. Its members answer, and have room.
-  /// 0: there is no such majority.
+  /// A committed entry stored by a responsive majority that has free space and excludes this
+  /// follower; 0 if there is no such majority.
   LogIndex held_index;
   Term held_term;
-  u64 bytes = 0;  // of the leader's data
+  u64 bytes = 0;  // size of the leader's data
   SNOWFLK_FIELDS(Behind, held_index, held_term, bytes);
   [[nodiscard]] constexpr bool is_possible() const {
     return (held_index.value == 0) == (held_term.value == 0) && bytes < 1ULL << 56;
   }
 };
 
-/// Answers Behind: for a while, the sender has had no room for the entries that it lacks.
+/// Response to `behind`: for some time, the sender has lacked disk space for its missing entries.
 struct NoRoom {
   static constexpr std::string_view kName = "no_room";
   static constexpr u8 kFrameKind = 32;
   static constexpr u16 kSince = 5;
-  bool for_snapshot = false;  // nor for the snapshot that it was receiving
+  bool for_snapshot = false;  // the snapshot being received did not fit either
   SNOWFLK_FIELDS(NoRoom, for_snapshot);
   [[nodiscard]] static constexpr bool is_possible() { return true; }
 };
