@@ -1,4 +1,4 @@
-// The most recently changed keys, by their hashes. Each has the mark of its last change.
+// Maps the hashes of the most recently written keys to their last write, for `WatchTable`.
 //
 // Every write updates it, so changes are appended to an array, which is compacted when it is full.
 // Hash chains run from newer entries to older ones, and end at the first that has been evicted.
@@ -12,23 +12,23 @@
 
 namespace snowflk::kv {
 
-/// A copyable value.
 class ChangedKeys {
  public:
   struct Row {
     u64 hash = 0;
+    /// Encodes the log index of the key's last write; see watch_table.hpp.
     u64 mark = 0;
   };
 
   explicit ChangedKeys(u64 secret) : slot_hash_(secret) {}
 
   [[nodiscard]] std::size_t size() const { return size_; }
-  /// 0: it does not have the key.
+  /// Returns the `Row::mark` stored for `hash`, or 0 if the key is not in the table.
   [[nodiscard]] u64 mark_of(u64 hash) const;
   void prefetch(u64 hash) const;
-  /// Makes the key the newest.
+  /// Inserts or updates a key, and moves it to the end of the eviction order.
   void put(const Row& row);
-  /// REQUIRES: size() > 0.
+  /// Removes and returns the least recently written key. REQUIRES: size() > 0.
   Row take_oldest();
   void clear() { *this = ChangedKeys{slot_hash_.secret()}; }
   /// Calls visit(Row) for each key, the oldest first.
@@ -43,7 +43,7 @@ class ChangedKeys {
  private:
   struct Entry {
     Row row;
-    u32 older = 0;  // the next entry of its chain
+    u32 older = 0;  // index of the next entry in the hash chain
     bool is_superseded = false;
   };
   [[nodiscard]] std::size_t chain_of(u64 hash) const {
@@ -53,7 +53,7 @@ class ChangedKeys {
 
   bitcask::SlotHash slot_hash_;
   std::vector<Entry> entries_;  // [oldest_, end_) are in use; index 0 never is
-  std::vector<u32> chains_;     // the newest entry of each; none, or a power of two
+  std::vector<u32> chains_;     // head of each hash chain; the size is 0 or a power of two
   u32 oldest_ = 1;
   u32 end_ = 1;
   std::size_t size_ = 0;

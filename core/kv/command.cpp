@@ -8,15 +8,15 @@
 #include "core/bitcask/io/layout.hpp"
 
 namespace snowflk::kv {
-// The log finds a command's records behind this prefix, and masks their checksums with their
-// places.
+// The log skips a prefix of this size to find a command's records, whose checksums it masks with
+// their file positions.
 static_assert(kCommandHeaderBytes == bitcask::kPayloadPrefixBytes);
 namespace {
 
 bool flags_fit(const OpSpec& spec, u16 flags) {
   if ((flags & ~spec.flags) != 0) return false;
   const u16 condition = flags & (kIfAbsent | kIfPresent | kIfEqual);
-  if ((condition & (condition - 1)) != 0) return false;  // More than one.
+  if ((condition & (condition - 1)) != 0) return false;  // More than one of NX, XX and IFEQ.
   const u16 deadline = flags & (kTimed | kKeepsDeadline);
   if ((deadline & (deadline - 1)) != 0) return false;
   return (flags & kReturnInteger) == 0 || flags == (kIfAbsent | kReturnInteger);
@@ -32,7 +32,7 @@ bool key_count_fits(const OpSpec& spec, u32 count) {
   return false;
 }
 
-/// Takes records off the front of a payload, and checks each.
+/// Reads and validates the records of a payload in order.
 class Records {
  public:
   explicit Records(Bytes rest) : rest_(rest) {}
@@ -146,7 +146,7 @@ std::optional<CommandFault> CommandView::read_parts(std::vector<CommandView>& pa
     if (!header) return header.error();
     if (header->size() != kCommandHeaderBytes) return CommandFault::shape;
     CommandView& part = parts.emplace_back();
-    // A part that came with a later version would need a since() that knows of it.
+    // since() ignores the parts, so reject any part that is newer than the transaction op itself.
     if (const auto fault = part.read_header(payload_, at + bitcask::kRecordHeaderBytes, since())) {
       return fault;
     }
@@ -177,7 +177,7 @@ std::optional<machine::AdminCommand> order_of(const CommandView& command) {
   return order;
 }
 
-/// Checks the records, and finds their end.
+/// Validates the records, and sets `end_` to the offset after the last one.
 std::optional<CommandFault> CommandView::read_records(const OpSpec& spec) {
   SNOWFLK_ASSERT(!is_transaction(op_));
   SNOWFLK_ASSERT(records_at_ <= payload_.size());

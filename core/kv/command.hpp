@@ -1,19 +1,20 @@
-// A command as bytes: the payload of a log entry, and what one node forwards to another.
+// The binary encoding of a key-value command, used in log entries and in forwarded requests.
 //
-// A header of 16 bytes, then records as bitcask/format/record.hpp lays them out, each on a multiple
-// of 8. A record can be read alone from the log: a value lives where its command was written.
+// A 16-byte header is followed by Bitcask records (bitcask/format/record.hpp), each 8-byte aligned.
+// A record can be read on its own, so the keydir points directly into the log entry and a value
+// needs no second write.
 //
 //   0  version u8    1
 //   1  op u8
 //   2  flags u16
-//   4  count u32     of records
-//   8  operand i64   the first operand; 0 if the op has none, but the time of a set with kTimed
-//  16  records       the keys, each with its value if the op brings values;
-//                    then, without a key: of a set with kIfEqual, the value to compare with;
-//                    then, without a key: the second and further operands, an i64 each
+//   4  count u32     the number of records
+//   8  operand i64   the first operand, or the expiry time of a set with kTimed; otherwise 0
+//  16  records       the keys, each with its value if the op carries values;
+//                    then, for a set with kIfEqual, a keyless record with the expected value;
+//                    then a keyless record with any further operands, an i64 each
 //
-// The records of a transaction are those of its parts. Each part begins with a record without a
-// key, whose value is the header of that part.
+// A transaction concatenates the records of its parts (preconditions and commands). Each part
+// begins with a keyless record whose value is that part's header.
 #pragma once
 
 #include <expected>
@@ -34,38 +35,37 @@ namespace snowflk::kv {
 inline constexpr u8 kCommandVersion = 1;
 inline constexpr u32 kCommandHeaderBytes = 16;
 
-/// Encodes the command that a client calls, and appends it to `out`. `args`: its name and its
-/// arguments. Errors are worded as in Redis. A command of the connection, such as PING, is an error
-/// here, too. After an error `out` is unchanged. REQUIRES: args is not empty, the size of `out` is
-/// a multiple of 8.
+/// Encodes the client request `args` (command name, then arguments) and appends it to `out`. Error
+/// messages match those of Redis. Connection commands such as PING are rejected. On error `out` is
+/// unchanged. REQUIRES: `args` is not empty, and the size of `out` is a multiple of 8.
 std::expected<Op, CommandError> encode_command(std::span<const Bytes> args,
                                                std::vector<std::byte>& out);
-/// The same with words of text, for tests and tools.
+/// Overload that takes strings, for tests and tools.
 std::expected<Op, CommandError> encode_command(std::span<const std::string_view> args,
                                                std::vector<std::byte>& out);
 
-/// Encodes a command that deletes the keys `deleted` and then sets those of `pairs`: a key, its
-/// value, a key ... No client can call it by a name. REQUIRES: there is a key, the size of `out` is
-/// a multiple of 8.
+/// Encodes an atomic write batch that deletes the keys in `deleted` and then sets `pairs`
+/// (alternating keys and values). Not available as a Redis command. REQUIRES: there is at least one
+/// key, and the size of `out` is a multiple of 8.
 std::expected<Op, CommandError> encode_del_mset(std::span<const Bytes> deleted,
                                                 std::span<const Bytes> pairs,
                                                 std::vector<std::byte>& out);
 
-/// Why bytes are no command.
+/// Why a command failed to decode.
 enum class CommandFault : u8 {
   too_short,
   too_long,
   version,
   op,
   flags,
-  shape,   // the records or the operands are not those that the op has
+  shape,   // the records or operands do not match the op
   record,  // a record is broken, or its CRC is wrong
   limit,   // a key or a value is too large
 };
 std::string_view name_of(CommandFault fault);
 
-/// One record of a command. `offset` counts from the start of the payload; `length` is the whole
-/// record's, so that it can be read alone.
+/// One record of a command. `offset` is relative to the start of the payload. `length` includes the
+/// record's header and padding.
 struct CommandRecord {
   u32 offset = 0;
   u32 length = 0;
@@ -73,28 +73,28 @@ struct CommandRecord {
   Bytes value;
 };
 
-/// A command whose bytes were checked. Borrows the payload.
+/// A view of a validated command. Borrows the payload.
 class CommandView {
  public:
   [[nodiscard]] Op op() const { return op_; }
   [[nodiscard]] const OpSpec& spec() const { return spec_of(op_); }
   [[nodiscard]] u16 flags() const { return flags_; }
   [[nodiscard]] bool has(u16 flag) const { return (flags_ & flag) != 0; }
-  /// The number of all records, and of those that have a key.
+  /// The total number of records. key_count() omits the keyless ones.
   [[nodiscard]] u32 count() const { return count_; }
   [[nodiscard]] u32 key_count() const { return key_count_; }
   /// REQUIRES: at < spec().operands, or at == 0.
   [[nodiscard]] i64 operand(u32 at = 0) const;
   [[nodiscard]] Bytes payload() const { return payload_; }
-  /// The first version that knows the op with these flags.
+  /// The first protocol version that supports this op with these flags.
   [[nodiscard]] u16 since() const {
     return has(kTimed | kKeepsDeadline) ? kDeadlinesSince : spec().since;
   }
-  /// Whether the machine must know which values its keys have now.
+  /// Whether executing the command requires the current values of its keys.
   [[nodiscard]] bool sees_values() const {
     return spec().has(kSeesValues) || has(kReturnOld | kIfEqual);
   }
-  /// The commands and preconditions of a transaction; any other command is its own only part.
+  /// The commands and preconditions of a transaction. Any other command returns just itself.
   [[nodiscard]] std::vector<CommandView> parts() const;
 
   /// Calls visit(CommandRecord) for each record, in order.
@@ -102,12 +102,12 @@ class CommandView {
   void for_each_record(Visit&& visit) const {
     visit_records(count_, visit);
   }
-  /// The same for the records that have a key: they come first.
+  /// Calls visit(CommandRecord) for each record that has a key. These precede the keyless records.
   template <class Visit>
   void for_each_key(Visit&& visit) const {
     visit_records(key_count_, visit);
   }
-  /// Calls visit(Bytes key) for each key whose value it sees.
+  /// Calls visit(Bytes key) for each key whose current value the command reads.
   template <class Visit>
   void for_each_seen_key(Visit&& visit) const {
     if (!sees_values()) return;
@@ -139,7 +139,7 @@ class CommandView {
   Bytes payload_;
   Bytes further_operands_;
   i64 operand_ = 0;
-  u32 records_at_ = 0;  // in the payload
+  u32 records_at_ = 0;  // payload offset of the first record
   u32 end_ = 0;
   u32 count_ = 0;
   u32 key_count_ = 0;
@@ -147,9 +147,8 @@ class CommandView {
   Op op_ = Op::get;
 };
 
-/// Checks `payload`, which may be any bytes of a peer or of a file: version, op, flags, records,
-/// bounds, and the CRC of each record. `version`: a reader of this version lacks the ops that came
-/// later.
+/// Validates untrusted bytes from a peer or a file: format version, op, flags, record layout, size
+/// limits and each record's CRC. Rejects ops and flags added after protocol version `version`.
 std::expected<CommandView, CommandFault> decode_command(Bytes payload, u16 version = UINT16_MAX);
 
 /// Whether `command` changes nothing: it is answered through ReadIndex and needs no log entry.
@@ -157,7 +156,7 @@ std::expected<CommandView, CommandFault> decode_command(Bytes payload, u16 versi
   return !command.spec().has(kChanges);
 }
 
-/// What `command` orders the node to do; nothing if it is an ordinary command.
+/// Returns the admin command that `command` encodes, or nullopt for a data command.
 std::optional<machine::AdminCommand> order_of(const CommandView& command);
 
 }  // namespace snowflk::kv

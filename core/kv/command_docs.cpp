@@ -15,7 +15,7 @@ namespace {
 struct FlagName {
   u16 flag = 0;
   std::string_view flag_name;
-  std::string_view category;  // empty: none
+  std::string_view category;  // Redis ACL category, or empty
 };
 
 constexpr std::array kFlagNames = std::to_array<FlagName>({
@@ -30,10 +30,10 @@ constexpr std::array kFlagNames = std::to_array<FlagName>({
     {kConnection, "noscript", "@connection"},
 });
 
-/// Collects the members of a map: their number has to be written first.
+/// Buffers the entries of a RESP map, because their count must be written first.
 class Members {
  public:
-  /// Adds a member. Its value must be appended to what this returns.
+  /// Adds an entry. The caller appends its value to the returned buffer.
   std::vector<std::byte>& add(std::string_view name) {
     count_ += 1;
     wire::append_bulk(bytes_, name);
@@ -68,7 +68,7 @@ std::string_view type_of(const Described& argument, const CommandSpec& spec) {
   return op != nullptr && op->operands > 0 ? "integer" : "string";
 }
 
-/// Writes the answers of one request.
+/// Writes the reply to one COMMAND request.
 class Answer {
  public:
   Answer(const CommandTable& table, std::span<const Bytes> args, wire::Protocol protocol,
@@ -84,13 +84,13 @@ class Answer {
     wire::append_integer(out_, static_cast<i64>(table_.rows().size()));
   }
   void list() {
-    if (!called().empty()) {  // Redis has filters here.
+    if (!called().empty()) {  // Redis accepts FILTERBY here.
       return wire::append_error(out_, "ERR COMMAND LIST takes no filter yet");
     }
     wire::append_array(out_, table_.rows().size());
     for (const CommandSpec& spec : table_.rows()) wire::append_bulk(out_, spec.name);
   }
-  /// Answers for the commands named, with null for an unknown one; for all if none is named.
+  /// COMMAND INFO: describes the named commands (default: all). An unknown name yields null.
   void infos() {
     if (called().empty()) return all();
     wire::append_array(out_, called().size());
@@ -102,7 +102,7 @@ class Answer {
       }
     }
   }
-  /// Answers for the commands named, without the unknown ones; for all if none is named.
+  /// COMMAND DOCS: documents the named commands (default: all). Unknown names are skipped.
   void docs() {
     if (called().empty()) {
       wire::append_map(out_, table_.rows().size(), protocol_);
@@ -151,7 +151,7 @@ class Answer {
   }
 
  private:
-  /// The words behind the subcommand.
+  /// The arguments after the subcommand.
   [[nodiscard]] std::span<const Bytes> called() const { return args_.subspan(2); }
 
   /// Ten values, as in Redis 7. The last three are empty: tips, key specifications, subcommands.
@@ -227,7 +227,7 @@ class Answer {
       members.write(protocol_, out);
     }
   }
-  /// REQUIRES: the call has the arity of `spec`, which has keys.
+  /// Writes the key arguments. REQUIRES: `spec` takes keys, and the request matches its arity.
   void keys(const CommandSpec& spec) {
     const auto words = static_cast<i32>(called().size());
     const i32 last = spec.last_key < 0 ? words + spec.last_key : spec.last_key;

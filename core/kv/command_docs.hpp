@@ -1,4 +1,4 @@
-// Answers COMMAND from the command table.
+// Implements the Redis introspection command COMMAND from the command table.
 #pragma once
 
 #include <span>

@@ -1,4 +1,4 @@
-// From a client's words to the bytes of a command.
+// Encodes a client's request in the binary format of command.hpp.
 #include <optional>
 
 #include "core/base/assert.hpp"
@@ -51,7 +51,7 @@ struct Size {
   u64 bytes = kCommandHeaderBytes;
 };
 
-/// The size of the command, or an error if a part of it is too large.
+/// Returns the encoded size, or an error if a key, a value or the whole command is too large.
 std::expected<Size, CommandError> measure(const Draft& draft) {
   Size size;
   std::optional<CommandError> fault;
@@ -150,7 +150,7 @@ std::expected<Op, CommandError> encode_del_mset(std::span<const Bytes> deleted,
                                                 std::vector<std::byte>& out) {
   SNOWFLK_ASSERT(out.size() % bitcask::kRecordAlign == 0);
   SNOWFLK_ASSERT(pairs.size() % 2 == 0 && deleted.size() + pairs.size() > 0);
-  // A full disk still takes a del, and an mset is faster.
+  // Prefer the simpler ops: `del` is accepted even when the disk is full, and `mset` is faster.
   if (pairs.empty()) return encode_draft({.op = Op::del, .keys = deleted}, out);
   if (deleted.empty()) return encode_draft({.op = Op::mset, .keys = pairs}, out);
   std::vector<Bytes> words;

@@ -1,4 +1,4 @@
-// The rows of the command table, and how a client's words are checked against them.
+// The Redis command table, with name lookup and arity checks.
 #include "core/kv/command_table.hpp"
 
 #include <algorithm>
@@ -13,7 +13,7 @@ namespace {
 
 constexpr u16 kServer = kConnection | kStale | kLoading | kFast;
 
-/// Fills in what follows from the synopsis and from the op.
+/// Derives the arity, the read/write flag and the key positions from the synopsis and the op.
 constexpr CommandSpec completed(CommandSpec spec) {
   spec.arity = arity_of(spec.synopsis);
   const OpSpec* const op = find_op(spec.name == "watch" ? Op::watch : spec.op);
@@ -26,13 +26,14 @@ constexpr CommandSpec completed(CommandSpec spec) {
   return spec;
 }
 
-// Sorted by name. A row: name, synopsis, flags, group, since, summary; of a command of the machine
-// also its op, the op's flags, and how its words are read.
+// Sorted by name. Columns: name, synopsis, flags, group, Redis version, summary. State machine
+// commands also have an op, op flags and an argument parser.
 constexpr std::array kCommands = [] {
   auto rows = std::to_array<CommandSpec>({
       {"append", "key value", kDenyOom | kFast, "string", "2.0.0",
        "Appends a string to the value of a key.", Op::append},
-      {"asking", "", kServer, "cluster", "3.0.0", "Accepted, for clients of a cluster."},
+      {"asking", "", kServer, "cluster", "3.0.0",
+       "Does nothing; accepted for Redis Cluster clients."},
       {"auth", "[username] password", kServer | kNoAuth, "connection", "1.0.0",
        "Authenticates the connection."},
       {"bgrewriteaof", "", kServer | kAdmin, "server", "1.0.0",
@@ -48,7 +49,7 @@ constexpr std::array kCommands = [] {
       {"config", "subcommand [argument ...]", kServer | kAdmin, "server", "2.0.0",
        "Shows configuration."},
       {"copy", "key newkey [DB index] [REPLACE]", kDenyOom, "generic", "6.2.0",
-       "Copies a value and its deadline to another key.", Op::copy, kIfAbsent, read_copy},
+       "Copies a value and its expiry time to another key.", Op::copy, kIfAbsent, read_copy},
       {"dbsize", "", kFast, "server", "1.0.0", "Returns the number of keys.", Op::dbsize},
       {"decr", "key", kDenyOom | kFast, "string", "1.0.0",
        "Subtracts one from the integer value of a key.", Op::incr_by, 0, read_decr},
@@ -58,19 +59,19 @@ constexpr std::array kCommands = [] {
       {"delifeq", "key comparison", kFast, "string", "7.2.0", "Deletes a key if it has this value.",
        Op::delifeq},
       {"discard", "", kServer | kGivesWay, "transactions", "2.0.0",
-       "Drops the commands since MULTI."},
+       "Discards the commands queued since MULTI."},
       {"echo", "message", kServer, "connection", "1.0.0", "Returns the given string."},
       {"exec", "", kServer | kGivesWay, "transactions", "1.2.0",
-       "Carries out the commands since MULTI, all at once."},
+       "Atomically executes the commands queued since MULTI."},
       {"exists", "key [key ...]", kFast, "generic", "1.0.0", "Counts the given keys that exist.",
        Op::exists},
       {"expire", "key seconds [NX | XX | GT | LT]", kFast, "generic", "1.0.0",
-       "Lets a key expire in so many seconds.", Op::expire, kFromNow | kInSeconds, read_expire},
+       "Sets a key's time to live in seconds.", Op::expire, kFromNow | kInSeconds, read_expire},
       {"expireat", "key unix-seconds [NX | XX | GT | LT]", kFast, "generic", "1.2.0",
-       "Lets a key expire at a Unix time in seconds.", Op::expire, kFromEpoch | kInSeconds,
+       "Sets a key to expire at a Unix time in seconds.", Op::expire, kFromEpoch | kInSeconds,
        read_expire},
       {"expiretime", "key", kFast, "generic", "7.0.0",
-       "Returns the deadline of a key as a Unix time in seconds.", Op::ttl,
+       "Returns the expiry time of a key as a Unix time in seconds.", Op::ttl,
        kFromEpoch | kInSeconds},
       {"flushall", "[ASYNC | SYNC]", 0, "server", "1.0.0", "Deletes all keys.", Op::flush, 0,
        read_flush},
@@ -85,15 +86,15 @@ constexpr std::array kCommands = [] {
        Op::getdel},
       {"getex",
        "key [EX seconds | PX milliseconds | EXAT unix-seconds | PXAT unix-milliseconds | PERSIST]",
-       kFast, "string", "6.2.0", "Returns the value of a key and changes its deadline.", Op::getex,
-       0, read_getex},
+       kFast, "string", "6.2.0", "Returns the value of a key and changes its expiry time.",
+       Op::getex, 0, read_getex},
       {"getrange", "key start end", 0, "string", "2.4.0", "Returns a part of the value of a key.",
        Op::getrange},
       {"getset", "key value", kDenyOom | kFast, "string", "1.0.0",
        "Sets the value of a key and returns its old value.", Op::set, kReturnOld, nullptr, "6.2.0",
        "`SET` with the `!GET` argument"},
       {"hello", "[protover] [AUTH username password] [SETNAME clientname]", kServer | kNoAuth,
-       "connection", "6.0.0", "Chooses the protocol and shows the server."},
+       "connection", "6.0.0", "Selects the RESP version and returns server information."},
       {"incr", "key", kDenyOom | kFast, "string", "1.0.0",
        "Adds one to the integer value of a key.", Op::incr_by, 0, read_incr},
       {"incrby", "key increment", kDenyOom | kFast, "string", "1.0.0",
@@ -101,28 +102,30 @@ constexpr std::array kCommands = [] {
       {"incrbyfloat", "key amount", kDenyOom | kFast, "string", "2.6.0",
        "Adds a decimal number to the value of a key.", Op::incrbyfloat},
       {"info", "[section ...]", kServer, "server", "1.0.0", "Shows the state of the server."},
-      {"keys", "pattern", 0, "generic", "1.0.0", "Returns all keys that fit a pattern.", Op::keys},
+      {"keys", "pattern", 0, "generic", "1.0.0", "Returns all keys that match a pattern.",
+       Op::keys},
       {"mget", "key [key ...]", kFast, "string", "1.0.0", "Returns the values of one or more keys.",
        Op::mget},
       {"mset", "key value [key value ...]", kDenyOom, "string", "1.0.1",
-       "Sets the values of one or more keys, all at once.", Op::mset},
+       "Atomically sets the values of one or more keys.", Op::mset},
       {"msetnx", "key value [key value ...]", kDenyOom, "string", "1.0.1",
        "Sets the values of one or more keys if none of them exists.", Op::msetnx},
       {"multi", "", kServer | kGivesWay, "transactions", "1.2.0", "Begins a transaction."},
-      {"persist", "key", kFast, "generic", "2.2.0", "Removes the deadline of a key.", Op::persist},
+      {"persist", "key", kFast, "generic", "2.2.0", "Removes the expiry time of a key.",
+       Op::persist},
       {"pexpire", "key milliseconds [NX | XX | GT | LT]", kFast, "generic", "2.6.0",
-       "Lets a key expire in so many milliseconds.", Op::expire, kFromNow, read_expire},
+       "Sets a key's time to live in milliseconds.", Op::expire, kFromNow, read_expire},
       {"pexpireat", "key unix-milliseconds [NX | XX | GT | LT]", kFast, "generic", "2.6.0",
-       "Lets a key expire at a Unix time in milliseconds.", Op::expire, kFromEpoch, read_expire},
+       "Sets a key to expire at a Unix time in milliseconds.", Op::expire, kFromEpoch, read_expire},
       {"pexpiretime", "key", kFast, "generic", "7.0.0",
-       "Returns the deadline of a key as a Unix time in milliseconds.", Op::ttl, kFromEpoch},
+       "Returns the expiry time of a key as a Unix time in milliseconds.", Op::ttl, kFromEpoch},
       {"ping", "[message]", kConnection | kStale | kFast, "connection", "1.0.0",
        "Returns PONG, or the given string."},
       {"psetex", "key milliseconds value", kDenyOom, "string", "2.6.0",
-       "Sets a value that expires in so many milliseconds.", Op::set, kFromNow, read_setex},
+       "Sets a value and its time to live in milliseconds.", Op::set, kFromNow, read_setex},
       {"psubscribe", "pattern [pattern ...]", kServer | kGivesWay, "pubsub", "2.0.0",
-       "Listens to Sentinel's channels that fit a pattern."},
-      {"pttl", "key", kFast, "generic", "2.6.0", "Returns how many milliseconds a key has left.",
+       "Listens to Sentinel's channels that match a pattern."},
+      {"pttl", "key", kFast, "generic", "2.6.0", "Returns a key's time to live in milliseconds.",
        Op::ttl, kFromNow},
       {"punsubscribe", "[pattern ...]", kServer | kGivesWay, "pubsub", "2.0.0",
        "Stops listening to patterns."},
@@ -131,29 +134,31 @@ constexpr std::array kCommands = [] {
       {"raft.change", "verb member [argument ...]", kAdmin | kOfNode, "server", "7.0.0",
        "Adds, promotes or removes members, or changes their addresses."},
       {"raft.giveup", "member [member ...]", kAdmin | kFast, "server", "7.0.0",
-       "Lets the cluster use its newest version without these members.", Op::give_up, 0,
+       "Upgrades the cluster version without waiting for these members.", Op::give_up, 0,
        read_members},
       {"raft.replace", "member directory", kAdmin | kFast, "server", "7.0.0",
-       "Admits a member whose disk was lost, with the directory that it has instead.",
+       "Readmits a member that lost its disk, given the id of its new data directory.",
        Op::replace_member},
       {"raft.status", "[option]", kServer | kAdmin, "server", "7.0.0",
-       "Shows the members, and what each of them has last said of itself."},
+       "Lists the members and their last reported status."},
       {"raft.transfer", "[member]", kAdmin | kOfNode, "server", "7.0.0",
-       "Lets the leader hand over to another voter."},
-      {"randomkey", "", 0, "generic", "1.0.0", "Returns any key.", Op::randomkey},
-      {"readonly", "", kServer, "cluster", "3.0.0", "Accepted, for clients of a cluster."},
-      {"readwrite", "", kServer, "cluster", "3.0.0", "Accepted, for clients of a cluster."},
+       "Transfers leadership to another voter."},
+      {"randomkey", "", 0, "generic", "1.0.0", "Returns a random key.", Op::randomkey},
+      {"readonly", "", kServer, "cluster", "3.0.0",
+       "Does nothing; accepted for Redis Cluster clients."},
+      {"readwrite", "", kServer, "cluster", "3.0.0",
+       "Does nothing; accepted for Redis Cluster clients."},
       {"rename", "key newkey", 0, "generic", "1.0.0",
-       "Moves a value and its deadline to another key.", Op::rename},
+       "Moves a value and its expiry time to another key.", Op::rename},
       {"renamenx", "key newkey", kFast, "generic", "1.0.0",
-       "Moves a value and its deadline to a key that does not exist.", Op::rename, kIfAbsent},
+       "Moves a value and its expiry time to a key that does not exist.", Op::rename, kIfAbsent},
       {"reset", "", kServer | kNoAuth, "connection", "6.2.0", "Resets the connection."},
       {"role", "", kServer | kAdmin, "server", "2.8.12", "Shows the node's role."},
       {"scan", "cursor [MATCH pattern] [COUNT count] [TYPE type]", 0, "generic", "2.8.0",
        "Returns some keys, and the cursor for the next ones.", Op::scan, 0, read_scan},
       {"select", "index", kServer, "connection", "1.0.0", "Accepts database 0."},
       {"sentinel", "subcommand [name]", kServer | kGivesWay, "sentinel", "2.8.4",
-       "Names the leader and the other members."},
+       "Reports the leader and the other members to Sentinel clients."},
       {"set",
        "key value [NX | XX | IFEQ comparison] [GET] [EX seconds | PX milliseconds | EXAT "
        "unix-seconds | PXAT unix-milliseconds | KEEPTTL]",
@@ -162,17 +167,17 @@ constexpr std::array kCommands = [] {
       {"setbit", "key offset bit", kDenyOom, "bitmap", "2.2.0",
        "Sets one bit of a value and returns the old one.", Op::setbit, 0, read_bit},
       {"setex", "key seconds value", kDenyOom, "string", "2.0.0",
-       "Sets a value that expires in so many seconds.", Op::set, kFromNow | kInSeconds, read_setex},
+       "Sets a value and its time to live in seconds.", Op::set, kFromNow | kInSeconds, read_setex},
       {"setnx", "key value", kDenyOom | kFast, "string", "1.0.0",
        "Sets the value of a key that does not exist.", Op::set, kIfAbsent | kReturnInteger},
       {"setrange", "key offset value", kDenyOom, "string", "2.2.0",
        "Overwrites a part of the value of a key.", Op::setrange, 0, read_setrange},
       {"snowflk.call", "session sequence command [argument ...]", kOfNode | kWrite, "generic",
-       "7.0.0", "Carries out a command once, however often it is sent."},
+       "7.0.0", "Executes a command in a session, which deduplicates retries."},
       {"snowflk.exec", "[word ...]", 0, "transactions", "7.0.0",
-       "Carries out a whole transaction in one call.", Op::exec},
+       "Executes a whole transaction in one call.", Op::exec},
       {"snowflk.exec_ro", "[word ...]", 0, "transactions", "7.0.0",
-       "Carries out several reads on the same state.", Op::exec_ro},
+       "Executes several reads atomically.", Op::exec_ro},
       {"snowflk.session", "subcommand [session]", kOfNode | kWrite, "generic", "7.0.0",
        "Opens or closes a session."},
       {"snowflk.watch", "key [key ...]", kFast, "transactions", "7.0.0",
@@ -186,7 +191,7 @@ constexpr std::array kCommands = [] {
       {"time", "", kServer, "server", "2.6.0", "Returns the time of the server's clock."},
       {"touch", "key [key ...]", kFast, "generic", "3.2.1", "Counts the given keys that exist.",
        Op::exists},
-      {"ttl", "key", kFast, "generic", "1.0.0", "Returns how many seconds a key has left.", Op::ttl,
+      {"ttl", "key", kFast, "generic", "1.0.0", "Returns a key's time to live in seconds.", Op::ttl,
        kFromNow | kInSeconds},
       {"type", "key", kFast, "generic", "1.0.0", "Returns the type of the value of a key.",
        Op::type},
@@ -197,7 +202,7 @@ constexpr std::array kCommands = [] {
       {"wait", "replicas timeout", kServer | kGivesWay, "generic", "3.0.0",
        "Returns how many followers have all acknowledged writes."},
       {"watch", "key [key ...]", kServer | kGivesWay, "transactions", "2.2.0",
-       "Lets the next transaction fail if one of these keys changes."},
+       "Aborts the next transaction if one of these keys changes."},
   });
   for (CommandSpec& row : rows) row = completed(row);
   return rows;
@@ -212,8 +217,8 @@ char upper(char letter) {
   return letter >= 'a' && letter <= 'z' ? static_cast<char>(letter - 'a' + 'A') : letter;
 }
 
-/// Appends what a client sent to the text of an error: at most `shown` bytes of it, and a space for
-/// each control character, because an error is one line and may be shown on a terminal.
+/// Appends at most `shown` bytes of client input to an error message. Control characters become
+/// spaces, because an error must be one line and may be shown on a terminal.
 void append_sent(std::string& text, Bytes sent, std::size_t shown) {
   for (const char letter : as_text(sent.first(std::min(sent.size(), shown)))) {
     const bool control = static_cast<unsigned char>(letter) < ' ' || letter == '\x7f';

@@ -1,8 +1,8 @@
-// The table of all commands that a client can call, one row each, and the errors about calls.
+// The table of Redis commands, and the error replies for invalid requests.
 //
-// It holds the commands of the connection, too (PING, HELLO, INFO ...), so that COMMAND lists them.
-// The server carries those out; all others are ops of the machine. A program with another state
-// machine has a table of its own, which shares the commands of the server (core/typed).
+// The table includes connection commands (PING, HELLO, INFO ...) so that COMMAND lists them. The
+// server executes those itself; data commands map to state machine ops. A program that replicates a
+// user-defined type builds its own table, with the same connection commands (core/typed).
 #pragma once
 
 #include <array>
@@ -21,47 +21,47 @@ struct CommandError {
   std::string text;
 };
 
-// What a command is: the bits of CommandSpec::flags.
+// Bits of `CommandSpec::flags`.
 inline constexpr u16 kWrite = 1;       // changes the data: goes through the log
 inline constexpr u16 kReadOnly = 2;    // reads the data: goes through ReadIndex
-inline constexpr u16 kConnection = 4;  // the server carries it out, on this connection
+inline constexpr u16 kConnection = 4;  // handled by the server, outside the core
 inline constexpr u16 kDenyOom = 8;     // refused when memory is short
 inline constexpr u16 kFast = 16;
 inline constexpr u16 kStale = 32;    // answered while there is no leader
 inline constexpr u16 kLoading = 64;  // answered while the node starts
 inline constexpr u16 kAdmin = 128;
 inline constexpr u16 kNoAuth = 256;     // answered before the client has logged in
-inline constexpr u16 kOfNode = 512;     // no machine carries it out (machine/node_command.hpp)
-inline constexpr u16 kGivesWay = 1024;  // a user's type may have a command of this name instead
+inline constexpr u16 kOfNode = 512;     // handled by the node (machine/node_command.hpp)
+inline constexpr u16 kGivesWay = 1024;  // a user-defined type may override this name
 
 struct Draft;
-/// Reads the words behind a command's name into `draft`.
+/// Parses the arguments after the command name into `draft`.
 using ReadWords = std::expected<void, CommandError> (*)(std::span<const Bytes> words, Draft& draft);
 
 struct CommandSpec {
   std::string_view name;      // lower case
-  std::string_view synopsis;  // the words behind it (synopsis.hpp)
-  u16 flags = 0;              // of those above; kWrite or kReadOnly follows from the op
+  std::string_view synopsis;  // argument syntax (synopsis.hpp)
+  u16 flags = 0;              // see above; kWrite or kReadOnly is derived from the op
   std::string_view group;     // as in Redis' documentation
-  std::string_view since;     // the version of Redis that had it first
+  std::string_view since;     // the Redis version that introduced the command
   std::string_view summary;   // one sentence, for COMMAND DOCS
 
-  // Of a command that the machine carries out.
+  // Set only for state machine commands.
   Op op{};
   u16 op_flags = 0;
-  ReadWords read = nullptr;  // null: read_words (draft.hpp)
+  ReadWords read = nullptr;  // argument parser; null selects `read_words`
 
-  // Of a command that Redis advises against: since which version, and what to use instead.
+  // Set only for commands that Redis has deprecated.
   std::string_view deprecated_since = {};
   std::string_view replaced_by = {};
 
-  // These follow from the synopsis and from the op.
-  i32 arity = 0;      // the number of words, with the name; -n: at least n
-  i32 first_key = 0;  // its place among the words; 0: there is none
-  i32 last_key = 0;   // negative: from the end
+  // Derived from the synopsis and the op.
+  i32 arity = 0;      // argument count including the name; -n means at least n
+  i32 first_key = 0;  // position of the first key argument; 0 if there are no keys
+  i32 last_key = 0;   // a negative position counts from the end
   i32 key_step = 0;
 
-  u32 number = 0;  // of a command that a user's type has: its place there
+  u32 number = 0;  // for a user-defined type: the index in its command list
 };
 
 /// All commands that clients of a program can call. Borrows its rows.
@@ -75,16 +75,15 @@ class CommandTable {
   }
 
   [[nodiscard]] std::span<const CommandSpec> rows() const { return rows_; }
-  /// The command called `name`, in any case; null if there is none.
+  /// Looks up `name` case-insensitively. Returns null if it is unknown.
   [[nodiscard]] const CommandSpec* find(Bytes name) const;
-  /// Finds the command that a client calls, and checks the number of its words. REQUIRES: args is
-  /// not empty.
+  /// Looks up the command `args[0]` and checks its arity. REQUIRES: `args` is not empty.
   [[nodiscard]] std::expected<const CommandSpec*, CommandError> check(
       std::span<const Bytes> args) const;
 
  private:
   std::span<const CommandSpec> rows_;
-  std::array<u32, 256> first_row_{};  // by the first letter of the name
+  std::array<u32, 256> first_row_{};  // index into `rows_` for each initial letter
 };
 
 /// The commands of the key-value store.
@@ -100,7 +99,7 @@ CommandError syntax_error();
 inline constexpr std::string_view kInvalidCursorText = "ERR invalid cursor";
 inline constexpr std::string_view kNotAnIntegerText = "ERR value is not an integer or out of range";
 
-/// Whether `word` is `lower_word`, in any case. REQUIRES: `lower_word` is in lower case.
+/// Case-insensitive comparison. REQUIRES: `lower_word` is in lower case.
 bool is_word(Bytes word, std::string_view lower_word);
 
 }  // namespace snowflk::kv

@@ -12,7 +12,7 @@ namespace snowflk::kv {
 std::expected<void, CommandError> Multi::watch(std::span<const Bytes> keys,
                                                std::vector<std::byte>& out) {
   constexpr std::size_t kWatchedBytesMax = 1 << 20;
-  constexpr std::size_t kBytesPerWatch = 64;  // besides its key
+  constexpr std::size_t kBytesPerWatch = 64;  // overhead in addition to the key
   SNOWFLK_ASSERT(!is_open);
   const auto refuse = [&](std::string error) {
     lacks_watch = true;
@@ -21,7 +21,7 @@ std::expected<void, CommandError> Multi::watch(std::span<const Bytes> keys,
   std::vector<Bytes> words{as_bytes("snowflk.watch")};
   std::size_t bytes = watched_bytes;
   for (const Bytes key : keys) {
-    if (watched.contains(as_text(key))) continue;  // Its first WATCH counts.
+    if (watched.contains(as_text(key))) continue;  // Keep the token of the first WATCH.
     words.push_back(key);
     bytes += kBytesPerWatch + key.size();
   }
@@ -67,12 +67,12 @@ std::expected<void, CommandError> Multi::queue(std::span<const Bytes> args) {
 }
 
 bool may_follow(std::string_view last, bool reads, const CommandSpec& next) {
-  // The core answers reads in their order, so a pipeline of these would delay all other clients.
+  // Reads are served in FIFO order, so a pipeline of slow scans would delay all other clients.
   if (next.op == Op::keys || next.op == Op::scan) return false;
-  // No read may see a state from before the WATCH that it follows.
+  // A read that follows a WATCH must not see an older state than the WATCH did.
   if (last == "watch" || last == "snowflk.watch") return false;
-  // A command about the connection, such as one that sets its protocol, must affect only later
-  // requests. Reads and writes never wait together, so a read sees exactly the writes before it.
+  // A connection command, such as HELLO, must affect only later requests. Reads and writes are
+  // never in flight together, so a read sees exactly the writes that precede it.
   return (next.flags & (kConnection | kReadOnly | kWrite)) == (reads ? kReadOnly : kWrite);
 }
 

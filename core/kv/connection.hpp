@@ -1,5 +1,5 @@
-// What a server decides for a connection without I/O: the state of MULTI and WATCH, which requests
-// may be in the core together, and what WAIT counts. The simulator runs the same code.
+// Sans-IO connection logic, shared by the server and the simulator: MULTI and WATCH state, the
+// rules for pipelining, and the replica count for WAIT.
 #pragma once
 
 #include <set>
@@ -9,34 +9,35 @@
 
 namespace snowflk::kv {
 
-/// All that EXEC, DISCARD and UNWATCH forget. A copyable value.
+/// A connection's transaction state, which EXEC, DISCARD and UNWATCH reset.
 struct Multi {
-  /// Appends the command that asks for the keys' tokens, or nothing if it has them all.
+  /// Appends a command that fetches watch tokens for `keys`, unless all are already watched.
   std::expected<void, CommandError> watch(std::span<const Bytes> keys, std::vector<std::byte>& out);
-  /// Takes the reply to that command; an error has no tokens. False: the next EXEC will fail.
+  /// Records the tokens from the reply to watch(); pass none after an error. Returns false if the
+  /// WATCH failed, in which case the next EXEC fails too.
   bool take_tokens(std::span<const i64> tokens);
-  /// Whether the command belongs into the transaction, and is not carried out now.
+  /// Whether the command is queued for EXEC instead of being executed now.
   [[nodiscard]] bool queues(const CommandSpec& spec) const;
-  /// REQUIRES: queues().
+  /// Adds a command to the transaction. REQUIRES: queues().
   std::expected<void, CommandError> queue(std::span<const Bytes> args);
 
-  bool is_open = false;  // since MULTI
-  bool is_refused = false;
+  bool is_open = false;      // between MULTI and EXEC or DISCARD
+  bool is_refused = false;   // MULTI was rejected, so the commands up to EXEC are too.
   bool has_error = false;    // A command could not be queued.
   bool lacks_watch = false;  // A WATCH has failed, so its keys count as changed.
   u64 commands = 0;
   TransactionEncoder encoder;
   std::set<std::string, std::less<>> watched;
-  std::vector<std::string> awaited;  // the keys of a WATCH that is in the core
+  std::vector<std::string> awaited;  // the keys of the WATCH in flight
   std::size_t watched_bytes = 0;
 };
 
-/// Whether `next` may begin while earlier requests of its connection are in the core. `last`: the
-/// name of the last of them. `reads`: they are reads.
+/// Whether `next` may be pipelined behind the connection's in-flight requests. `last` is the
+/// command name of the latest one, and `reads` is true if they are reads.
 bool may_follow(std::string_view last, bool reads, const CommandSpec& next);
 
-/// How many followers surely have the committed entry `index`. `matches`: what the node knows of
-/// their logs, which is nothing unless it leads.
+/// A lower bound on the number of followers that store the committed entry `index`. `matches` holds
+/// their match indexes, which only a leader knows.
 u64 followers_with(LogIndex index, u64 majority, std::span<const LogIndex> matches);
 
 }  // namespace snowflk::kv

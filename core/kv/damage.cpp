@@ -13,7 +13,7 @@ namespace {
 constexpr std::string_view kRanWithoutValue =
     "ERR outcome unknown: the value was found damaged after the command was logged";
 
-/// Whether its effect is the same whatever its keys had.
+/// Whether the command is a blind write: its effect does not depend on the keys' previous state.
 bool overwrites(const CommandView& command) {
   const Op op = command.op();
   if (op == Op::set) return !command.has(kIfAbsent | kIfPresent | kIfEqual | kKeepsDeadline);
@@ -25,7 +25,8 @@ bool depends_on_doubt(const CommandView& command, Bytes key, const bitcask::Reco
          records.find(key).location == bitcask::kDamageMark;
 }
 
-/// Whether the command leaves nothing unknown but the value of its one key.
+/// Whether the command has a single key, whose existence and expiry time afterwards can be
+/// determined without reading the corrupt value.
 bool leaves_only_value(const CommandView& command, const bitcask::Records& records) {
   SNOWFLK_ASSERT(!is_read_only(command));
   const Bytes key = command.first().key;

@@ -1,8 +1,10 @@
-// Commands that meet a damaged value after they were logged, as when a single node starts again.
+// Applies a committed command whose input value turns out to be corrupt, as can happen when a
+// single-node cluster replays its log after a restart.
 //
-// Afterwards each key is as the command would have left it, or is marked as damaged. If not even
-// its existence or its deadline is known, the key is in doubt: it has the mark and the last
-// deadline. A command whose effect depends on such a key puts all keys that it writes in doubt.
+// Afterwards each key either has the correct result or is marked as damaged. If even its existence
+// or expiry time is unknown, the key is indeterminate, which is encoded as `kDamageMark` together
+// with `kLastDeadline`. A command that depends on an indeterminate key makes all keys that it
+// writes indeterminate.
 #pragma once
 
 #include <span>
@@ -12,16 +14,16 @@
 
 namespace snowflk::kv {
 
-/// False means that no key is in doubt.
+/// A cheap filter: false guarantees that corruption has left no key in an indeterminate state.
 inline bool may_have_doubts(const bitcask::Records& records) {
   return records.deadlines().any_is(bitcask::kLastDeadline);
 }
-/// The keys whose values `commands` see, and those in doubt on which they depend. Each comes once.
+/// The distinct keys whose values `commands` read, plus the indeterminate keys they depend on.
 std::vector<Bytes> needs_of(std::span<const CommandView> commands, const bitcask::Records& records);
 
-/// Carries out a command, one of whose needs is damaged.
+/// Applies a command for which a required value is corrupt, and replies "outcome unknown".
 void run_without_value(const CommandView& command, machine::Change& state, WatchTable& watches);
-/// Puts all keys in doubt that `commands` might write.
+/// Marks every key that `commands` might write as indeterminate, and replies "outcome unknown".
 void put_in_doubt(std::span<const CommandView> commands, machine::Change& state,
                   WatchTable& watches);
 

@@ -1,4 +1,4 @@
-// A command whose words are read, and that is not yet encoded.
+// A command that has been parsed but not yet encoded.
 #pragma once
 
 #include <array>
@@ -12,28 +12,28 @@
 
 namespace snowflk::kv {
 
-/// Borrows the client's words.
+/// Borrows the request's arguments.
 struct Draft {
   Op op{};
   u16 flags = 0;
-  std::span<const Bytes> keys{};    // if the op brings values: a key, its value, a key ...
+  std::span<const Bytes> keys{};    // alternating keys and values if the op carries values
   const Bytes* equal_to = nullptr;  // what IFEQ compares with
   std::array<i64, kOperandsMax> operands{};
-  std::string_view name{};       // by which the client has called it
-  std::array<Bytes, 2> apart{};  // `keys` may borrow these, if the client's are not side by side
+  std::string_view name{};       // the command name that the client used
+  std::array<Bytes, 2> apart{};  // backing storage for `keys` if the arguments are not adjacent
 };
 
-/// Reads the words of most commands: keys, each with its value if the op brings values, then one
-/// word for each operand. REQUIRES: at least as many words as operands.
+/// The default argument parser: keys (each with its value if the op carries values), then one
+/// integer per operand. REQUIRES: there are at least as many arguments as operands.
 std::expected<void, CommandError> read_words(std::span<const Bytes> words, Draft& draft);
 
-/// Reads the words behind the name of a command that has an op.
+/// Parses the arguments after the command name. REQUIRES: `spec` has an op.
 std::expected<void, CommandError> read_call(const CommandSpec& spec, std::span<const Bytes> words,
                                             Draft& draft);
-/// Appends the command to `out`. It fails only for its size.
+/// Appends the encoded command to `out`. Fails only if a size limit is exceeded.
 std::expected<Op, CommandError> encode_draft(const Draft& draft, std::vector<std::byte>& out);
 
-/// Writes the header of a command with so many records to the start of `command`.
+/// Writes the header to the start of `command`. `records` is the record count.
 void store_header(const Draft& draft, u32 records, MutableBytes command);
 
 }  // namespace snowflk::kv

@@ -19,7 +19,7 @@ constexpr i64 kMagnitudeMax = 400;
 constexpr i64 kSignificantBits = 64;
 constexpr i64 kDecimals = 17;
 
-/// A whole number of any size.
+/// An arbitrary-precision unsigned integer.
 class Natural {
  public:
   [[nodiscard]] i64 bits() const {
@@ -51,7 +51,7 @@ class Natural {
     trim();
     return static_cast<u32>(rest);
   }
-  /// Multiplies by base^exponent, and rounds down. Returns whether something was cut off.
+  /// Multiplies by base^exponent, rounding down. Returns true if the result is inexact.
   bool scale(u32 base, i64 exponent) {
     SNOWFLK_ASSERT(base >= 2);
     bool is_cut = false;
@@ -70,7 +70,7 @@ class Natural {
     const bool is_odd = !limbs_.empty() && limbs_[0] % 2 != 0;
     if (has_half && (is_above_half || is_odd)) multiply_add(1, 1);
   }
-  /// `sign`: 1 or -1. REQUIRES: `other` is not larger.
+  /// Adds `sign` * `other`, where `sign` is 1 or -1. REQUIRES: other <= *this.
   void add(const Natural& other, i64 sign) {
     SNOWFLK_ASSERT(sign == 1 || sign == -1);
     SNOWFLK_ASSERT(!(*this < other));
@@ -90,7 +90,7 @@ class Natural {
     while (!limbs_.empty() && limbs_.back() == 0) limbs_.pop_back();
   }
 
-  std::vector<u32> limbs_;  // the lowest first
+  std::vector<u32> limbs_;  // least significant first
 };
 
 /// sign * mantissa * 2^exponent
@@ -115,7 +115,7 @@ i64 take_sign(std::string_view& text) {
   return is_negative ? -1 : 1;
 }
 
-/// Takes "e-3" off the end of `text`.
+/// Removes an exponent suffix such as "e-3" from `text` and returns its value.
 std::optional<i64> take_power(std::string_view& text) {
   const std::size_t at = text.find_first_of("eE");
   if (at == std::string_view::npos) return 0;
@@ -147,7 +147,7 @@ std::optional<Binary> parse_float(std::string_view text) {
   }
   if (digits == 0) return number;
   if (digits + power > kMagnitudeMax || digits + power <= -kMagnitudeMax) return std::nullopt;
-  // The quotient has more bits than count, and its last one says whether there was a remainder.
+  // For correct rounding, compute guard bits and a sticky bit that records any remainder.
   const i64 spare = kSignificantBits + 2 + 4 * std::max(-power, i64{0});
   number.mantissa.scale(2, spare);
   const bool is_cut = number.mantissa.scale(10, power);

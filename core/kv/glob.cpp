@@ -5,7 +5,7 @@
 namespace snowflk::kv {
 namespace {
 
-/// Takes a set off the front of `pattern`, whose bracket is open. Returns whether it has `letter`.
+/// Consumes a character class, starting after its '['. Returns whether it matches `letter`.
 bool take_set(std::string_view& pattern, char letter) {
   const bool is_negated = pattern.starts_with('^');
   if (is_negated) pattern.remove_prefix(1);
@@ -23,7 +23,7 @@ bool take_set(std::string_view& pattern, char letter) {
   return has != is_negated;
 }
 
-/// Takes what stands for one letter off the front of `pattern`. Returns whether `letter` fits.
+/// Consumes one literal, '?' or character class. Returns whether it matches `letter`.
 bool take_letter(std::string_view& pattern, char letter) {
   if (pattern.empty()) return false;
   const bool is_escaped = pattern[0] == '\\' && pattern.size() > 1;
@@ -35,7 +35,8 @@ bool take_letter(std::string_view& pattern, char letter) {
 
 }  // namespace
 
-// After a mismatch, the last star takes one more letter. Earlier stars never need to.
+// On a mismatch, backtrack by letting the last '*' absorb one more character. Earlier stars never
+// need backtracking.
 bool Glob::matches(std::string_view text) {
   std::string_view pattern = pattern_;
   std::string_view after_star;

@@ -7,13 +7,14 @@
 
 namespace snowflk::kv {
 
-/// Borrows the pattern. All its matches share a budget, so no pattern can stall a node.
+/// A glob matcher that borrows its pattern. All calls of matches() share one step budget, so a
+/// pathological pattern cannot stall the node.
 class Glob {
  public:
   explicit Glob(std::string_view pattern) : pattern_(pattern) {}
 
   [[nodiscard]] bool matches(std::string_view text);
-  /// If so, matches() may have missed a match.
+  /// Whether the step budget is exhausted, in which case matches() may have missed a match.
   [[nodiscard]] bool is_spent() const { return steps_ > kStepsMax; }
   [[nodiscard]] u64 steps() const { return steps_; }
 

@@ -1,5 +1,5 @@
-// The key-value store as a state machine: the commands of command_table.hpp. Its keys are in
-// the node's records. ops.cpp has what each command does.
+// The key-value state machine. Keys and values live in the node's `bitcask::Records`; its only
+// other replicated state is the watch table. The ops are implemented in ops*.cpp.
 #include <algorithm>
 
 #include "core/base/assert.hpp"
@@ -19,7 +19,7 @@ constexpr u64 kWorkOfRecord = 256;  // See machine::Query::spend().
 
 static_assert(kOperandsMax == machine::AdminCommand::kOperandsMax);
 
-/// Whether all values that the command sees can be had at once. If not, they will be read.
+/// Whether every value that the command reads is in memory. Requests disk reads for the others.
 bool has_values(const Call& call) {
   if (call.command.op() == Op::mget && call.values_exceed_reply()) return true;
   bool all = true;
@@ -32,7 +32,8 @@ bool needs_damaged_value(const Call& call) {
                              [&](Bytes key) { return call.state.is_damaged(key); });
 }
 
-/// Adds what one part of a command does with space and time.
+/// Updates `info` for one part of a command: whether it only frees space, needs the current time,
+/// or sets a TTL.
 void judge_part(const CommandView& part, machine::CommandInfo& info) {
   if (!is_read_only(part) && !part.spec().has(kFrees)) info.frees = false;
   if (!part.has(kFromNow)) return;
@@ -41,7 +42,7 @@ void judge_part(const CommandView& part, machine::CommandInfo& info) {
   if (span > 0 && (info.span_ms == 0 || span < info.span_ms)) info.span_ms = span;
 }
 
-/// Whether these bytes, which are not validated yet, name `op`.
+/// Peeks at the op byte of a command that has not been validated yet.
 bool names_op(Bytes command, Op op) {
   return command.size() > 1 && static_cast<Op>(command[1]) == op;
 }
@@ -79,7 +80,8 @@ class KeyValue final : public machine::Machine {
     return needs;
   }
 
-  /// KEEPTTL is older than deadlines, and had no flag.
+  /// Protocol versions without key expiry accept KEEPTTL but have no flag for it, so strip the
+  /// flag.
   [[nodiscard]] std::vector<std::byte> older_form(Bytes command, u16 version) const override {
     if (version >= kDeadlinesSince || !names_op(command, Op::set)) return {};
     const auto view = decode_command(command);

@@ -33,7 +33,7 @@ void StoredKeys::put_all(const CommandView& command) {
 void StoredKeys::put_computed(Bytes key, Bytes value, Bytes more) {
   SNOWFLK_ASSERT(change_ != nullptr);
   change_->put_computed(key, value, more);
-  set_deadline(key, deadline_of(key));  // This drops one that has passed.
+  set_deadline(key, deadline_of(key));  // Clears an expiry time that has already passed.
 }
 
 void StoredKeys::set_deadline(Bytes key, WallTime deadline) {

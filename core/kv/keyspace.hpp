@@ -1,4 +1,4 @@
-// The keys as a command sees them: those of the replica, or those of a transaction.
+// The interface through which ops access keys, either directly or via a transaction's write buffer.
 #pragma once
 
 #include <optional>
@@ -11,7 +11,7 @@ namespace snowflk::kv {
 
 using bitcask::kNoDeadline;
 
-/// An expired key is absent in all calls.
+/// All methods treat an expired key as absent.
 class Keyspace {
  public:
   Keyspace() = default;
@@ -20,32 +20,34 @@ class Keyspace {
   Keyspace& operator=(const Keyspace&) = delete;
 
   [[nodiscard]] virtual bool has(Bytes key) const = 0;
-  /// Nothing if the key is absent. Borrowed until a change. REQUIRES: the command sees_values().
+  /// Returns nullopt if the key is absent. The bytes are valid until the next write. REQUIRES:
+  /// `sees_values()` is true for the command.
   [[nodiscard]] virtual std::optional<Bytes> value_of(Bytes key) const = 0;
-  /// As in machine::Query.
+  /// A lower bound on the value's size that needs no disk read.
   [[nodiscard]] virtual u64 value_bytes_at_least(Bytes key) const = 0;
   [[nodiscard]] virtual WallTime deadline_of(Bytes key) const = 0;
   [[nodiscard]] virtual u64 size() const = 0;
 
-  /// Sets the key of `record` to its value, which stays in the log. The key loses its deadline.
+  /// Sets the key of `record` to its value, which stays in the log. Clears the key's expiry.
   virtual void put(const CommandRecord& record) = 0;
-  /// The same for all keys of `command`.
+  /// Calls put() for each key of `command`.
   virtual void put_all(const CommandView& command) {
     command.for_each_key([&](const CommandRecord& record) { put(record); });
   }
-  /// Sets `key` to `value` followed by `more`. The key keeps its deadline.
+  /// Sets `key` to `value` followed by `more`. Keeps the key's expiry.
   virtual void put_computed(Bytes key, Bytes value, Bytes more) = 0;
-  /// WATCH takes this for a change, whatever the deadline was. REQUIRES: has(key).
+  /// Sets the expiry time. Counts as a write for WATCH even if the time is unchanged. REQUIRES:
+  /// has(key).
   virtual void set_deadline(Bytes key, WallTime deadline) = 0;
   /// Returns whether the key existed.
   virtual bool erase(Bytes key) = 0;
   virtual void erase_all() = 0;
 };
 
-/// The keys of the replica.
+/// Direct access to the replica's keys.
 class StoredKeys final : public Keyspace {
  public:
-  /// For a read, which calls only the const functions.
+  /// Read-only access: only the const methods may be called.
   explicit StoredKeys(const machine::Query& state) : state_(state) {}
   StoredKeys(machine::Change& state, WatchTable& watches, u64 bulk_keys = kShippedBounds.bulk_keys)
       : state_(state), change_(&state), watches_(&watches), bulk_keys_(bulk_keys) {}

@@ -1,8 +1,7 @@
-// The ops of the machine, one row each.
+// The opcodes of the key-value state machine.
 //
-// Clients know more names than there are ops: SETNX and GETSET are a `set`, DECR is an `incr_by`,
-// UNLINK a `del`. command_table.cpp has a row for each of those names. What an op does is in
-// ops.cpp.
+// Several Redis commands can share an op: SETNX and GETSET map to `set`, DECR to `incr_by`, and
+// UNLINK to `del`. The mapping is in command_table.cpp, and the ops are implemented in ops*.cpp.
 #pragma once
 
 #include <array>
@@ -13,14 +12,14 @@
 
 namespace snowflk::kv {
 
-/// Logs hold these numbers, so none of them may ever change its meaning. Each comment names the
-/// keys and values of a command, and after a semicolon its operands.
+/// Logs hold these numbers, so they must never change. Each comment lists the op's keys and
+/// values and, after a semicolon, its integer operands.
 enum class Op : u8 {
   get = 1,              // a key
   mget = 2,             // keys
   exists = 3,           // keys
   strlen = 4,           // a key
-  dbsize = 5,           // none
+  dbsize = 5,           // no keys
   set = 6,              // a key and its value
   mset = 7,             // keys and values
   append = 8,           // a key, and the bytes to append
@@ -29,14 +28,14 @@ enum class Op : u8 {
   getdel = 11,          // a key
   getrange = 12,        // a key; the first and the last byte
   type = 13,            // a key
-  replace_member = 14,  // none; the member, and the id of its new directory
-  give_up = 15,         // none; up to four members, 0 for none
+  replace_member = 14,  // no keys; the member id and the id of its new data directory
+  give_up = 15,         // no keys; up to four members that an upgrade need not wait for (0: unused)
   msetnx = 16,          // keys and values
   del_mset = 17,        // keys to delete, then keys and values to set; how many are deleted
-  flush = 18,           // none
-  expire = 19,          // a key; the time
+  flush = 18,           // no keys
+  expire = 19,          // a key; the expiry time
   persist = 20,         // a key
-  getex = 21,           // a key; the time. Without a flag it removes the deadline
+  getex = 21,           // a key; the expiry time. Without flags, it clears the expiry
   ttl = 22,             // a key
   rename = 23,          // two keys
   copy = 24,            // two keys
@@ -48,55 +47,55 @@ enum class Op : u8 {
   bitcount = 30,        // a key; the first and the last byte or bit
   scan = 31,            // a pattern; the cursor and the count
   keys = 32,            // a pattern
-  randomkey = 33,       // none
+  randomkey = 33,       // no keys
   watch = 34,           // keys
   exec = 35,            // a transaction: the header and the records of each part
-  unchanged = 36,       // a key; its token. It is a precondition of a transaction
-  say = 37,             // an empty key, and the text of a reply known in advance; its tag
+  unchanged = 36,       // a key; its watch token. A precondition of a transaction
+  say = 37,             // an empty key, and the text of a constant reply (as for PING); its tag
   exec_ro = 38,         // as exec, with parts that only read
 };
 
 constexpr bool is_transaction(Op op) { return op == Op::exec || op == Op::exec_ro; }
 
-/// How many keys a command has. Of two, it sees only the value of the first.
+/// How many keys a command takes. With `two`, only the first key's value is read.
 enum class Keys : u8 { none, one, two, many };
 
 // The traits of an op.
-inline constexpr u8 kChanges = 1;       // it goes through the log; the others through ReadIndex
+inline constexpr u8 kChanges = 1;       // a write, which goes through the log; reads use ReadIndex
 inline constexpr u8 kBringsValues = 2;  // each key of the command comes with a value
-inline constexpr u8 kSeesValues = 4;    // the machine must know the present values of the keys
-inline constexpr u8 kFrees = 8;         // it stores no value
-inline constexpr u8 kOnlyAlone = 16;    // it is never part of a transaction
-inline constexpr u8 kOnlyPart = 32;     // it is always part of one
+inline constexpr u8 kSeesValues = 4;    // reads the current values of its keys
+inline constexpr u8 kFrees = 8;         // stores no value, so it may run when the disk is full
+inline constexpr u8 kOnlyAlone = 16;    // not allowed in a transaction
+inline constexpr u8 kOnlyPart = 32;     // allowed only in a transaction
 
 // The flags of a command. A set has at most one of 1, 2 and 4, and one of 32, 64 and 128.
-inline constexpr u16 kIfAbsent = 1;        // NX; expire tests the deadline, rename and copy key 2
+inline constexpr u16 kIfAbsent = 1;        // NX; tests the TTL (expire) or target (rename, copy)
 inline constexpr u16 kIfPresent = 2;       // XX
 inline constexpr u16 kIfEqual = 4;         // IFEQ old
 inline constexpr u16 kReturnOld = 8;       // GET
 inline constexpr u16 kReturnInteger = 16;  // SETNX answers 1 or 0; only with NX, not with GET
 inline constexpr u16 kKeepsDeadline = 32;  // KEEPTTL
-inline constexpr u16 kFromNow = 64;        // milliseconds from the stamp of the entry
-inline constexpr u16 kFromEpoch = 128;     // milliseconds from 1970
+inline constexpr u16 kFromNow = 64;        // the time is in ms from the entry's timestamp
+inline constexpr u16 kFromEpoch = 128;     // the time is in ms since the Unix epoch
 inline constexpr u16 kIfLater = 256;       // GT
 inline constexpr u16 kIfEarlier = 512;     // LT
 inline constexpr u16 kInSeconds = 1024;    // TTL answers in seconds
 inline constexpr u16 kInBits = 2048;       // the range of BITCOUNT counts bits
-inline constexpr u16 kOfOtherType = 4096;  // SCAN wants no strings
+inline constexpr u16 kOfOtherType = 4096;  // SCAN with a TYPE other than string
 inline constexpr u16 kTimed = kFromNow | kFromEpoch;
 inline constexpr u16 kSetFlags =
     kIfAbsent | kIfPresent | kIfEqual | kReturnOld | kReturnInteger | kKeepsDeadline | kTimed;
-/// The version that has added deadlines.
+/// The protocol version that added key expiry.
 inline constexpr u16 kDeadlinesSince = 5;
 
 struct OpSpec {
   Op op{};
-  std::string_view name;  // the enumerator's
+  std::string_view name;  // spelled as in `Op`
   Keys keys = Keys::none;
   u8 traits = 0;
-  u32 operands = 0;  // whole numbers that a command has besides its keys
-  u16 flags = 0;     // which a command may have
-  u16 since = 0;     // the minor that has added the op; 0: the first
+  u32 operands = 0;  // the number of integer operands
+  u16 flags = 0;     // the allowed command flags
+  u16 since = 0;     // the protocol version that added the op; 0 if it has always existed
 
   [[nodiscard]] constexpr bool has(u8 trait) const { return (traits & trait) != 0; }
 };
@@ -145,7 +144,7 @@ inline constexpr std::array kOps = std::to_array<OpSpec>({
     {Op::exec_ro, "exec_ro", Keys::none, kOnlyAlone, 0, 0, 6},
 });
 
-/// The row of `op`. Null if there is none: bytes from outside may hold any number.
+/// Returns the spec of `op`, or null if the opcode is unknown, as it may be in untrusted input.
 constexpr const OpSpec* find_op(Op op) {
   const auto number = static_cast<std::size_t>(op);
   return number >= 1 && number <= kOps.size() ? &kOps[number - 1] : nullptr;
@@ -154,13 +153,13 @@ constexpr const OpSpec* find_op(Op op) {
 static_assert([] {
   for (const OpSpec& spec : kOps) {
     if (find_op(spec.op) != &spec || spec.operands > kOperandsMax) return false;
-    // CommandInfo::needs is one key.
+    // A write may read only one value, because `CommandInfo::needs` holds a single key.
     if (spec.has(kChanges) && spec.has(kSeesValues) && spec.keys == Keys::many) return false;
   }
   return true;
 }());
 
-/// REQUIRES: `op` has a row.
+/// REQUIRES: `op` is a known opcode.
 constexpr const OpSpec& spec_of(Op op) {
   const OpSpec* const spec = find_op(op);
   SNOWFLK_ASSERT(spec != nullptr);

@@ -1,4 +1,4 @@
-// The ops on whole values, and which function carries out each op.
+// The ops on whole values, and the dispatch on the opcode.
 #include "core/kv/ops.hpp"
 
 #include <algorithm>
@@ -67,7 +67,7 @@ void run_set(const Call& call) {
   } else {
     met ? call.reply.ok() : call.reply.nil();
   }
-  if (met) store_value(call);  // Last: it may move what `old` borrows.
+  if (met) store_value(call);  // Must come last, because it may invalidate `old`.
 }
 
 void run_mset(const Call& call) {
@@ -93,11 +93,12 @@ void run_append(const Call& call) {
   }
   call.reply.integer(static_cast<i64>(size));
   if (!old) {
-    call.keys.put(record);  // The value is what was sent: nothing is computed.
+    call.keys.put(record);  // The log entry already holds the complete value.
   } else if (!record.value.empty()) {
     call.keys.put_computed(record.key, *old, record.value);
   } else {
-    call.keys.set_deadline(record.key, call.keys.deadline_of(record.key));  // WATCH sees it.
+    // An empty APPEND still counts as a write for WATCH.
+    call.keys.set_deadline(record.key, call.keys.deadline_of(record.key));
   }
 }
 
@@ -151,7 +152,7 @@ void run_delifeq(const Call& call) {
 
 void run_incrbyfloat(const Call& call) {
   const Bytes old = call.keys.value_of(call.key()).value_or(as_bytes("0"));
-  constexpr u64 kWorkOfSum = 64 << 10;  // with the most digits
+  constexpr u64 kWorkOfSum = 64 << 10;  // worst-case cost, in units of Query::spend()
   call.state.spend(kWorkOfSum);
   const auto sum = float_sum(as_text(old), as_text(call.command.first().value));
   if (!sum) return call.fail(sum.error());
@@ -164,7 +165,8 @@ void run_flush(const Call& call) {
   call.reply.ok();
 }
 
-/// A record holds its key, so the value is written anew. Returns whether it was.
+/// Copies the first key's value and expiry to the second key, and returns whether it did. The value
+/// must be rewritten because a Bitcask record includes its key.
 bool copy_to_second(const Call& call) {
   SNOWFLK_ASSERT(call.command.key_count() == 2);
   const Bytes to = call.command.second().key;
@@ -242,7 +244,7 @@ void run(const Call& call) {
     case Op::watch: return run_watch(call);
     case Op::say: return run_say(call);
     case Op::replace_member:
-    case Op::give_up: return call.reply.ok();  // The node carries these out.
+    case Op::give_up: return call.reply.ok();  // The node executes admin commands itself.
     case Op::unchanged: return;
     case Op::exec:
     case Op::exec_ro: break;

@@ -1,4 +1,4 @@
-// What a command is given while it runs, and the functions that carry out the ops.
+// The execution context of a command, and the functions that implement the ops.
 #pragma once
 
 #include "core/kv/keyspace.hpp"
@@ -11,28 +11,28 @@ inline constexpr std::string_view kValueTooLongText =
 struct Call {
   const CommandView& command;
   Keyspace& keys;
-  const machine::Query& state;  // Its keys lack the changes of a transaction.
+  const machine::Query& state;  // does not reflect a transaction's buffered writes
   machine::ReplyWriter& reply = state.reply;
 
   [[nodiscard]] Bytes key() const { return command.first().key; }
   [[nodiscard]] WallTime time() const { return state.records().deadlines().time(); }
   void fail(std::string_view error) const { reply.error(machine::ErrorKind::command, error); }
   void answer(const std::optional<Bytes>& value) const { value ? reply.bulk(*value) : reply.nil(); }
-  /// Whether the values of all keys of the command are too much for one reply. The result does not
-  /// depend on which values are in memory: one in a file counts with the smallest size that it can
-  /// have, and if that is not yet too much, the values are read.
+  /// Whether the values of the command's keys exceed the reply size limit. A value on disk counts
+  /// with a lower bound on its size. If the total fits, the caller loads the values and checks
+  /// again, so the final result does not depend on what is cached.
   [[nodiscard]] bool values_exceed_reply() const;
 };
 
-/// REQUIRES: the command is no transaction, and the values that it sees are at hand.
+/// Executes a command. REQUIRES: it is not a transaction, and the values it reads are in memory.
 void run(const Call& call);
 
 // ops.cpp
-/// Stores the value of a `set`, and its deadline.
+/// Stores the value and the expiry time of a `set`.
 void store_value(const Call& call);
 
 // ops_expiry.cpp
-/// Gives the key the deadline of the command. One that is not in the future deletes the key.
+/// Applies the command's expiry time to its key. A time that is not in the future deletes the key.
 void give_deadline(const Call& call);
 void run_expire(const Call& call);
 void run_persist(const Call& call);

@@ -1,4 +1,4 @@
-// The ops on deadlines.
+// The ops on key expiry: EXPIRE, PERSIST, GETEX and TTL.
 #include "core/base/assert.hpp"
 #include "core/kv/ops.hpp"
 

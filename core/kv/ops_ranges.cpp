@@ -1,4 +1,4 @@
-// The ops on some bytes or bits of a value.
+// The ops on byte ranges and bits of a value.
 #include <algorithm>
 #include <bit>
 #include <vector>
@@ -14,8 +14,8 @@ struct Range {
   std::size_t end = 0;
 };
 
-/// The operands name the first and the last of `count` places. A negative index counts from the
-/// end; one that lies before the start means the start, as in Redis.
+/// Converts the command's inclusive start and end indexes to a half-open range within `count`
+/// elements. As in Redis, negative indexes count from the end and are clamped to the start.
 Range range_in(const CommandView& command, std::size_t count) {
   SNOWFLK_ASSERT(command.spec().operands == 2);
   const i64 first = command.operand(0);

@@ -1,12 +1,13 @@
 // The ops that list keys. They never go through the log.
 //
-// A scan walks the positions of the keys upwards, a range at a time (key_order.hpp). Their salt is
-// the cluster id, so a cursor is valid on every member, after a restart, and however tables split.
+// SCAN visits keys in the order of a salted hash, their position (key_order.hpp), one range per
+// call. The salt is the cluster id, so a cursor stays valid on other members, across restarts, and
+// when keydir tables split.
 //
 //   cursor = 20 bits of the salt's hash | the first 32 bits of the next position
-//          | 2^52 + the next position      within colliding keys that are too many for one call
+//          | 2^52 + the next position      if too many keys share those 32 bits for one call
 //
-// It has at most 53 bits, because some clients keep it in a double.
+// A cursor has at most 53 bits, because some clients store it in a double.
 #include <algorithm>
 #include <optional>
 #include <string>
@@ -29,9 +30,9 @@ constexpr u64 kScanEnd = u64{1} << kKeyPositionBits;
 constexpr u64 kScanCountMax = 10'000;
 constexpr u64 kKeysMax = 100'000;
 constexpr u64 kWorkOfKey = 64;  // See machine::Query::spend().
-constexpr u64 kWorkOfStep = 4;  // of a pattern
+constexpr u64 kWorkOfStep = 4;  // cost of one glob matching step
 
-/// The keys that fit the pattern of a call.
+/// Collects the keys that match the command's pattern.
 class Listing {
  public:
   explicit Listing(const Call& call) : call_(call), glob_(as_text(call.key())) {}
@@ -68,7 +69,7 @@ class Listing {
   const Call& call_;
   Glob glob_;
   std::vector<std::string_view> keys_;
-  u64 bytes_ = 64;  // for the heads of the reply, and a cursor
+  u64 bytes_ = 64;  // reply size; starts with an allowance for array headers and the cursor
 };
 
 u64 cursor_mark(const bitcask::Keydir& keys) { return keys.hash_of({}) >> 44 | 1; }
@@ -85,7 +86,7 @@ std::optional<u64> decode_cursor(u64 cursor, const bitcask::Keydir& keys) {
   return position;
 }
 
-/// The keys that one SCAN examines: from the cursor to the end of a range around it.
+/// The keys that one SCAN call examines: from the cursor to the end of the enclosing hash range.
 class ScanWindow {
  public:
   ScanWindow(const machine::Query& state, u64 position, u64 count)
@@ -102,14 +103,14 @@ class ScanWindow {
     for (const Candidate& candidate : candidates_) listing.offer(candidate.key);
   }
   [[nodiscard]] u64 end() const { return range().end(); }
-  /// Whether colliding keys make it much larger than COUNT.
+  /// Whether hash collisions make the window much larger than COUNT.
   [[nodiscard]] bool exceeds_count() const { return candidates_.size() > keys_max_; }
   /// Narrows the range until it has fewer keys. Returns false if that is impossible.
   bool shrink() {
     const std::size_t before = candidates_.size();
     while (candidates_.size() == before && bits_ < kKeyPositionBits) {
       halve();
-      if (bits_ == kCoarseBits + 1) collect();  // This needs the exact positions.
+      if (bits_ == kCoarseBits + 1) collect();  // Reload the keys with full-precision positions.
     }
     return candidates_.size() < before;
   }
@@ -125,14 +126,15 @@ class ScanWindow {
     bits_ += 1;
     std::erase_if(candidates_, [&](const Candidate& it) { return it.position >= end(); });
   }
-  /// Release 0.3 rejects cursors beyond the coarse bits, so those are a last resort.
+  /// Loads the keys of the window. Narrows it beyond `kCoarseBits` only as a last resort, because
+  /// release 0.3 rejects the resulting cursors.
   void collect() {
     while (bits_ < kKeyPositionBits &&
            keys_.is_crowded(range(), bits_ == kCoarseBits ? kKeysMax : keys_max_,
                             2 * machine::kReplyBytesMax)) {
       bits_ += 1;
     }
-    state_.spend(keys_.size() / keys_.tables() * kWorkOfKey);  // a whole table
+    state_.spend(keys_.size() / keys_.tables() * kWorkOfKey);  // the cost of walking one hash table
     candidates_.clear();
     keys_.for_each_in_range(range(), [&](Bytes key, u64 position) {
       if (position >= position_) candidates_.push_back({.key = key, .position = position});
@@ -165,7 +167,7 @@ void run_scan(const Call& call) {
       continue;
     }
     const u64 next = window.end();
-    SNOWFLK_ASSERT(next > *position);  // So every scan ends.
+    SNOWFLK_ASSERT(next > *position);  // Guarantees that every scan terminates.
     SNOWFLK_ASSERT(next <= kScanEnd);
     call.reply.array(2);
     call.reply.bulk(as_bytes(std::to_string(encode_cursor(next, keys))));

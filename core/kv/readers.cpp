@@ -12,7 +12,7 @@ namespace {
 using Words = std::span<const Bytes>;
 using Read = std::expected<void, CommandError>;
 
-/// Added to any time before the year 2109, a longer span might overflow.
+/// The longest TTL that can be added to any timestamp before the year 2109 without overflow.
 constexpr i64 kSpanMsMax = INT64_MAX - (i64{1} << 42);
 
 Read refusal(std::string_view text) { return std::unexpected{CommandError{std::string{text}}}; }
@@ -35,14 +35,14 @@ struct Option {
   u16 flags = 0;
 };
 
-/// 0: `word` is none of the options.
+/// Returns the flags of the option that `word` names, or 0 if there is no such option.
 u16 flags_of(Bytes word, std::initializer_list<Option> options) {
   const auto* found =
       std::ranges::find_if(options, [&](const Option& it) { return is_word(word, it.word); });
   return found == options.end() ? u16{0} : found->flags;
 }
 
-/// Reads a time in the unit of the draft's flags. The operand is in milliseconds.
+/// Parses an expiry time in the unit given by `draft.flags`, and stores it in milliseconds.
 Read read_time(Bytes word, i64 least, Draft& draft) {
   i64& time = draft.operands[0];
   if (auto read = read_number(word, time); !read) return read;
@@ -126,7 +126,7 @@ Read read_setex(Words words, Draft& draft) {
 
 Read read_getex(Words words, Draft& draft) {
   draft.keys = words.first(1);
-  // PERSIST excludes a time as KEEPTTL does.
+  // Parse PERSIST like KEEPTTL: neither can be combined with an expiry time.
   if (auto read = read_options(words.subspan(1), {{"persist", kKeepsDeadline}}, draft); !read) {
     return read;
   }

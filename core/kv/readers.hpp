@@ -1,5 +1,5 @@
-// The readers of those commands for which read_words() is not enough. Their errors, and the order
-// in which they are found, are those of Redis.
+// Argument parsers for the commands that `read_words()` cannot handle. They report the same errors
+// as Redis, with the same precedence.
 #pragma once
 
 #include <type_traits>

@@ -1,4 +1,4 @@
-// From a client's words to the commands of machine/node_command.hpp.
+// Encodes membership, leadership transfer and session requests (machine/node_command.hpp).
 #include "core/kv/service.hpp"
 
 #include <algorithm>
@@ -17,9 +17,9 @@ using machine::NodeOp;
 using Words = std::span<const Bytes>;
 using Encoded = std::expected<void, CommandError>;
 
-constexpr std::size_t kCallWords = 3;  // before the command
+constexpr std::size_t kCallWords = 3;  // SNOWFLK.CALL, the session id and the sequence number
 
-/// The error is that of Redis.
+/// Parses an integer in [1, most]. Fails with the same error message as Redis.
 std::expected<u64, CommandError> number_in(Bytes word, i64 most = INT64_MAX) {
   const auto number = wire::parse_integer(as_text(word));
   if (number && *number >= 1 && *number <= most) return static_cast<u64>(*number);
@@ -63,7 +63,7 @@ Encoded encode_changes(Words words, std::vector<std::byte>& out) {
   return {};
 }
 
-/// `words`: none, or the number that the command is about.
+/// Encodes a node command with an optional argument: a session id or a node id.
 Encoded encode_about(NodeOp op, Words words, i64 most, std::vector<std::byte>& out) {
   const auto subject =
       words.empty() ? std::expected<u64, CommandError>{0} : number_in(words[0], most);
@@ -90,7 +90,7 @@ std::span<const Bytes> without_session(std::span<const Bytes> args) {
 }
 
 Encoded Service::encode(Words args, std::vector<std::byte>& out) const {
-  // All these names have a dot, and most others need no second search.
+  // Every node command has a dot in its name, so most requests can skip this table lookup.
   const bool has_dot = std::ranges::find(args[0], std::byte{'.'}) != args[0].end();
   const CommandSpec* const spec = has_dot ? commands().find(args[0]) : nullptr;
   if (spec == nullptr || (spec->flags & kOfNode) == 0) return encode_own(args, out);

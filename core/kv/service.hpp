@@ -1,4 +1,10 @@
-// What a node replicates, and the commands that its clients can call.
+// A `Service` pairs a replicated state machine with its Redis commands. It is either the key-value
+// store of this folder or a user-defined type (core/typed).
+//
+// A key-value request is looked up (command_table.hpp), parsed and encoded (command.hpp) once, on
+// the node that receives it. The same bytes are then forwarded, logged and applied (key_value.cpp).
+// The effect of a command depends only on the log: expiry uses entry timestamps, INCRBYFLOAT uses
+// integer arithmetic, and size limits do not depend on which values are cached.
 #pragma once
 
 #include <expected>
@@ -22,26 +28,27 @@ namespace snowflk::kv {
 
 class Service : public machine::Type {
  public:
-  /// For people: "the key-value store", "Counter".
+  /// A display name, such as "the key-value store" or "Counter".
   [[nodiscard]] virtual std::string_view name() const = 0;
   [[nodiscard]] virtual const CommandTable& commands() const = 0;
-  /// Encodes the command that a client calls, and appends it to `out`. `args`: its name and its
-  /// arguments. After an error `out` is unchanged. REQUIRES: args is not empty, the size of `out`
-  /// is a multiple of 8.
+  /// Encodes the client request `args` (command name, then arguments) and appends it to `out`. On
+  /// error `out` is unchanged. REQUIRES: `args` is not empty, and the size of `out` is a multiple
+  /// of 8.
   std::expected<void, CommandError> encode(std::span<const Bytes> args,
                                            std::vector<std::byte>& out) const;
-  /// The type with its commands and their fields, a line each (core/typed/description.hpp), in
-  /// all versions of the program. Empty for the key-value store.
+  /// The schema of the type's commands as text (core/typed/description.hpp), for every type version
+  /// that the program supports. Empty for the key-value store.
   [[nodiscard]] virtual std::string description() const { return {}; }
-  /// A user's type (core/typed); null: this is the key-value store.
+  /// The user-defined type (core/typed), or null for the key-value store.
   [[nodiscard]] virtual const AnyType* type() const { return nullptr; }
-  /// The same program before the newest version of its type; null: it has no earlier one.
+  /// This service without the newest version of its type, or null if it has only one version.
   [[nodiscard]] virtual const Service* older() const { return nullptr; }
-  /// Where the commands of a user's type are noted while they run; null: nowhere.
+  /// Tracks which command of a user-defined type is executing, for diagnostics. May be null.
   [[nodiscard]] virtual typed::Running* running() const { return nullptr; }
 
  private:
-  /// The same for all commands but those of machine/node_command.hpp.
+  /// Implements encode() for state machine commands, as opposed to those of
+  /// machine/node_command.hpp.
   virtual std::expected<void, CommandError> encode_own(std::span<const Bytes> args,
                                                        std::vector<std::byte>& out) const = 0;
   std::expected<void, CommandError> encode_call(std::span<const Bytes> args,
@@ -50,11 +57,10 @@ class Service : public machine::Type {
 
 const Service& key_value_type();
 
-/// The words of the command that SNOWFLK.CALL wraps; `args` itself for any other command.
+/// Strips a SNOWFLK.CALL wrapper and returns the inner command. Other requests are returned as is.
 std::span<const Bytes> without_session(std::span<const Bytes> args);
 
-/// The service of the type that a node's or a world's options name. Every machine::Type is a
-/// Service.
+/// Downcasts the type found in node or simulator options. Every `machine::Type` is a `Service`.
 inline const Service& service_of(const machine::Type* type) {
   return *static_cast<const Service*>(type);
 }

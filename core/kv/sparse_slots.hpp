@@ -1,5 +1,5 @@
-// An array of numbers that are zero at first. It has memory only for the blocks that were written,
-// so that it is quick to copy and to save while few are.
+// A zero-initialized sparse array of integers. Blocks are allocated on first write, so a mostly
+// empty array is cheap to copy and to serialize.
 #pragma once
 
 #include <array>
@@ -10,7 +10,6 @@
 
 namespace snowflk::kv {
 
-/// A copyable value.
 class SparseSlots {
  public:
   /// REQUIRES: `count` is a multiple of 32, and at most 2^20.
@@ -48,7 +47,7 @@ class SparseSlots {
 
  private:
   static constexpr std::size_t kBlockSlots = 32;
-  std::vector<u16> numbers_;  // of each block: its place in blocks_, from 1; 0: it has none
+  std::vector<u16> numbers_;  // per block: its 1-based index in `blocks_`, or 0 if unallocated
   std::vector<std::array<u64, kBlockSlots>> blocks_;
 };
 

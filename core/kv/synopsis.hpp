@@ -1,10 +1,10 @@
-// Synopses of the words that may follow a command: "key value [NX | XX] [GET]".
+// A synopsis describes a command's argument syntax, for example "key value [NX | XX] [GET]".
 //
-//   word              a word that must be there
-//   [word]            one that may be there
-//   [WORD]            exactly this word; [WORD a b]: this word, and then two others
-//   [A | B value]     one of them
-//   a b [a b ...]     more of the same
+//   word              a required argument
+//   [word]            an optional argument
+//   [WORD]            an optional keyword; [WORD a b] is a keyword with two arguments
+//   [A | B value]     alternatives
+//   a b [a b ...]     repetition
 #pragma once
 
 #include <string_view>
@@ -14,12 +14,12 @@
 
 namespace snowflk::kv {
 
-/// One word of a command.
+/// A single argument.
 struct Word {
   std::string_view name;
-  std::string_view token = {};  // the literal word that it begins with
+  std::string_view token = {};  // the keyword that precedes the argument
 };
-/// One of several options. Without parts it is one word, or its token alone.
+/// One of several alternatives. If `parts` is empty, it is a single argument or a bare keyword.
 struct Choice {
   std::string_view name;
   std::string_view token = {};
@@ -31,12 +31,12 @@ struct Argument {
   std::string_view token = {};
   bool optional = false;
   bool multiple = false;
-  bool one_of = false;             // of its parts; otherwise all of them, one after the other
-  std::vector<Choice> parts = {};  // none: it is one word, or its token alone
+  bool one_of = false;             // true if `parts` are alternatives, false if a sequence
+  std::vector<Choice> parts = {};  // empty for a single argument or a bare keyword
 };
 std::vector<Argument> arguments_of(std::string_view synopsis);
 
-/// The number of words in a call, with the command's name. -n: at least n.
+/// The Redis arity: the argument count including the command name. -n means at least n.
 constexpr i32 arity_of(std::string_view synopsis) {
   i32 words = 1;
   bool in_brackets = false;

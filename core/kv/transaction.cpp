@@ -12,7 +12,7 @@
 namespace snowflk::kv {
 namespace {
 
-/// The keys of a replica with the changes of a transaction so far.
+/// Overlays a transaction's buffered writes on the replica's keys.
 class GatheredKeys final : public Keyspace {
  public:
   explicit GatheredKeys(Keyspace& stored) : stored_(stored), size_(stored.size()) {}
@@ -61,7 +61,7 @@ class GatheredKeys final : public Keyspace {
     size_ = 0;
   }
 
-  /// Of all values that were read or computed.
+  /// The total size of the values read or computed so far.
   [[nodiscard]] u64 bytes() const { return bytes_; }
 
   void store(WatchTable& watches, LogIndex index) {
@@ -110,7 +110,8 @@ class GatheredKeys final : public Keyspace {
   mutable u64 bytes_ = 0;
 };
 
-/// Neither an expiry nor a flush touches the table. Both show as a key that is gone.
+/// Checks the WATCH preconditions. Expiry and FLUSHALL do not update the watch table; they are
+/// detected because a key that existed is now absent.
 WatchTable::Changed judge_watches(std::span<const CommandView> parts, const machine::Query& state,
                                   const WatchTable& watches, LogIndex applied) {
   WatchTable::Changed worst = WatchTable::Changed::no;
@@ -118,14 +119,14 @@ WatchTable::Changed judge_watches(std::span<const CommandView> parts, const mach
     if (part.op() != Op::unchanged) continue;
     const Bytes key = part.first().key;
     const WatchToken seen = WatchToken::of(part.operand());
-    if (seen.index > applied) return WatchTable::Changed::yes;  // It is of another log.
+    if (seen.index > applied) return WatchTable::Changed::yes;  // a token from another log
     if (seen.existed && !state.has(key)) return WatchTable::Changed::yes;
     worst = std::max(worst, watches.since(seen.index, key));
   }
   return worst;
 }
 
-/// False: it has exceeded a limit, and has written no reply.
+/// Executes the commands. Returns false, and discards the reply, if a size limit is exceeded.
 bool run_parts(std::span<const CommandView> parts, const machine::Query& state,
                GatheredKeys& keys) {
   const std::size_t reply_from = state.reply.position();
@@ -143,7 +144,8 @@ bool run_parts(std::span<const CommandView> parts, const machine::Query& state,
   return true;
 }
 
-/// As for MGET, the verdict does not depend on which values are in memory.
+/// Whether the read set exceeds the limits. As for MGET, the final result does not depend on which
+/// values are cached.
 bool needs_too_much(std::span<const Bytes> needs, const machine::Query& state) {
   u64 bytes = 0;
   for (const Bytes key : needs) bytes += state.value_bytes_at_least(key);

@@ -1,5 +1,5 @@
-// A transaction is one entry: preconditions, then commands. Its changes are gathered and stored at
-// the end, so one that exceeds a limit changes nothing.
+// Executes MULTI/EXEC. A transaction is one log entry: WATCH preconditions, then commands. Its
+// writes are buffered until the end, so a transaction that exceeds a limit changes nothing.
 #pragma once
 
 #include <span>
@@ -8,15 +8,15 @@
 
 namespace snowflk::kv {
 
-/// How many different keys a transaction may need the values of.
+/// The maximum number of distinct keys whose values a transaction may read.
 inline constexpr std::size_t kTransactionNeedsMax = 10'000;
-/// The bytes of all values that it reads or computes. A value counts each time.
+/// The maximum total size of the values that a transaction reads or computes, counting repeats.
 inline constexpr u64 kTransactionBytesMax = machine::kReplyBytesMax;
 
-/// `parts`: as CommandView::parts() has them.
+/// Applies a committed transaction. `parts` comes from CommandView::parts().
 machine::ApplyStatus run_transaction(std::span<const CommandView> parts, machine::Change& state,
                                      WatchTable& watches);
-/// The same without an entry. REQUIRES: all parts only read.
+/// Executes a read-only transaction, which has no log entry. REQUIRES: no part writes.
 machine::ApplyStatus read_transaction(std::span<const CommandView> parts,
                                       const machine::Query& state, const WatchTable& watches);
 

@@ -46,7 +46,7 @@ std::expected<void, CommandError> TransactionEncoder::add_draft(const Draft& dra
     return std::unexpected{CommandError{"ERR transaction is too large (the limit is " +
                                         std::to_string(machine::kCommandBytesMax) + " bytes)"}};
   }
-  constexpr u32 kFloatSumsMax = 1000;  // One can take 200 microseconds.
+  constexpr u32 kFloatSumsMax = 1000;  // One INCRBYFLOAT can take 200 microseconds.
   if (draft.op == Op::incrbyfloat && float_sums_ == kFloatSumsMax) {
     return std::unexpected{CommandError{"ERR a transaction takes at most " +
                                         std::to_string(kFloatSumsMax) + " INCRBYFLOAT"}};

@@ -1,4 +1,4 @@
-// From the commands between MULTI and EXEC to the bytes of one entry.
+// Encodes the commands between MULTI and EXEC as one log entry.
 #pragma once
 
 #include <expected>
@@ -9,11 +9,11 @@
 
 namespace snowflk::kv {
 
-/// A copyable value. After an error of a call it is unchanged.
+/// A call that fails leaves the encoder unchanged.
 class TransactionEncoder {
  public:
-  /// `args`: the name and the arguments of a command. As in
-  /// Redis, a bad argument is no error here: it becomes the reply of that command.
+  /// Queues the command `args` (name, then arguments). As in Redis, an invalid argument is not
+  /// reported here, but as that command's reply to EXEC.
   std::expected<void, CommandError> add(std::span<const Bytes> args);
   std::expected<void, CommandError> add_unchanged(Bytes key, i64 token);
 
@@ -31,7 +31,7 @@ class TransactionEncoder {
   bool writes_ = false;
 };
 
-/// Encodes SNOWFLK.EXEC or EXEC_RO. `words`: for each command the number of its words, and these.
+/// Encodes SNOWFLK.EXEC or EXEC_RO. In `words`, each command is preceded by its word count.
 std::expected<void, CommandError> encode_exec(Op op, std::span<const Bytes> words,
                                               std::vector<std::byte>& out);
 

@@ -51,7 +51,7 @@ void WatchTable::note(const ChangedKeys::Row& change) {
 }
 
 WatchTable::Changed WatchTable::since(LogIndex index, Bytes key) const {
-  if (!has_begun()) return Changed::yes;  // No WATCH has given this index.
+  if (!has_begun()) return Changed::yes;  // No WATCH has run, so the token is invalid.
   const u64 hash = hash64(key, 0);
   const u64 slot = is_exact_ && index >= horizon_ ? keys_.mark_of(hash) : slots_[hash % kSlots];
   if (slot / 2 <= index.value) return Changed::no;

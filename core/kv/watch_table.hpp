@@ -1,16 +1,18 @@
-// The last entry that changed a key, by an unsalted hash of the key. WATCH relies on it.
+// Tracks the log index of the last write to each key, so that EXEC can check watched keys.
 //
-// It is replicated state of a bounded size. The first WATCH of a cluster goes through the log and
-// begins it, so a cluster without WATCH pays nothing. From minor 6 on, it tells the keys apart that
-// have changed last. A token from before the horizon is judged by the slots, which keys share.
+// The table is replicated state of bounded size. The cluster's first WATCH goes through the log and
+// enables it, so a cluster that never uses WATCH pays nothing. Keys share a fixed number of slots,
+// which can cause spurious aborts. Since protocol version 6, recently written keys are also tracked
+// by their full hash. That covers all writes after a log index called the horizon, and only older
+// tokens fall back to the slots.
 //
 //   hash     = hash64(key, 0)
 //   slot     = hash % 16384
-//   mark     = 2 x index u64, plus 1 if that write has lacked a damaged value
+//   mark     = 2 x index u64, plus 1 if corruption left the effect of that write unknown
 //   token    = 2 x the last applied index, plus 1 if the key exists
 //   snapshot = "watch table 2" | horizon u64 | count u64 | key* | row*
 //            | "watch table 2"              before the first WATCH
-//            | "watch table 1" | row*       before minor 6, or nothing before the first WATCH
+//            | "watch table 1" | row*       before version 6; empty until the first WATCH
 //   key      = hash u64 | mark              the oldest first
 //   row      = slot u16 | mark              for each used slot
 #pragma once
@@ -25,7 +27,7 @@
 
 namespace snowflk::kv {
 
-/// What WATCH has seen of a key. Clients get it as one number.
+/// The applied index at the time of WATCH, and whether the key existed. Sent as one integer.
 struct WatchToken {
   LogIndex index;
   bool existed = false;
@@ -34,12 +36,11 @@ struct WatchToken {
   static WatchToken of(i64 number) { return {{static_cast<u64>(number) / 2}, number % 2 != 0}; }
 };
 
-/// A copyable value.
 class WatchTable {
  public:
   static constexpr std::size_t kSlots = 16384;
   static constexpr u16 kExactSince = 6;
-  /// `maybe`: a command on the key has lacked a damaged value.
+  /// `maybe`: a write to the key had an unknown effect, because a value it needed was corrupt.
   enum class Changed : u8 { no, maybe, yes };
 
   [[nodiscard]] bool has_begun() const { return !slots_.empty(); }
@@ -49,19 +50,20 @@ class WatchTable {
   void set_bound(u64 keys) { keys_max_ = keys; }
   /// REQUIRES: !has_begun().
   void set_secret(u64 secret) { keys_ = ChangedKeys{secret}; }
-  /// From now on, it tells keys apart.
+  /// Starts tracking recent keys by their full hash, in addition to the shared slots.
   void become_exact();
   /// Prefetches what touch() will need.
   void prefetch(Bytes key) const;
   void touch(Bytes key, LogIndex index, Changed how = Changed::yes) {
     if (has_begun()) note({hash64(key, 0), index.value * 2 + (how == Changed::maybe ? 1 : 0)});
   }
-  /// Whether an entry after `index` has changed `key`, or before the horizon any key of its slot.
+  /// Whether an entry after `index` wrote `key`. If `index` is older than `horizon_`, a write to
+  /// any key in the same slot counts too.
   [[nodiscard]] Changed since(LogIndex index, Bytes key) const;
 
   void save(std::vector<std::byte>& out) const;
   [[nodiscard]] u64 saved_bytes() const;
-  /// False if save() cannot have written `saved`.
+  /// Restores the output of save(). Returns false if `saved` is malformed.
   [[nodiscard]] bool load(Bytes saved);
 
  private:
