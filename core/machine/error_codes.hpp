@@ -1,4 +1,4 @@
-// The words by which clients tell whether a command was carried out.
+// The error prefixes that tell a client whether its command was executed.
 #pragma once
 
 #include <algorithm>
@@ -10,8 +10,7 @@
 
 namespace snowflk::machine {
 
-/// The kind that a client takes an error for. RESP has no place for the kind, so the beginning of
-/// the text says it.
+/// Classifies an error by its prefix, as a client must: RESP has no field for the `ErrorKind`.
 constexpr ErrorKind kind_told_by(std::string_view error) {
   constexpr auto kRefusals = std::to_array<std::string_view>(
       {"CLUSTERDOWN", "LOADING", "BUSY", "MISCONF", "ABORTED", "TIMEOUT no quorum"});
@@ -20,7 +19,7 @@ constexpr ErrorKind kind_told_by(std::string_view error) {
   return begins("TIMEOUT") ? ErrorKind::unknown : ErrorKind::command;
 }
 
-/// The errors that a node gives when it cannot carry out a request.
+/// The errors that a node returns when it cannot execute a request.
 enum class NodeError : u8 {
   no_leader,
   busy,
@@ -45,8 +44,8 @@ constexpr bool needs_other_leader(NodeError error) {
   return error == NodeError::no_leader || error == NodeError::overridden;
 }
 
-/// The code of a peer's reply; nothing if it is no error of a node. On the wire, the kind and the
-/// text stand for the code.
+/// Recovers the `NodeError` from the kind and text of a peer's reply. Returns nullopt for any other
+/// reply.
 std::optional<NodeError> node_error_of(const ReplyValue& reply);
 
 }  // namespace snowflk::machine

@@ -13,6 +13,7 @@ inline constexpr u32 kCommandBytesMax = 4U << 20;
 /// The largest encoded reply. An MGET whose reply would be larger is an error.
 inline constexpr u32 kReplyBytesMax = 7U << 20;
 
+// Leave 4096 bytes for headers.
 static_assert(kCommandBytesMax + 4096 <= wire::kFrameBytesMax);
 static_assert(kReplyBytesMax + 4096 <= wire::kFrameBytesMax);
 // SET ... IFEQ has a key and two values.

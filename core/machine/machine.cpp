@@ -5,8 +5,8 @@
 
 namespace snowflk::machine {
 
-/// A location knows the length of its record only roughly: rounded up by at most a sixteenth.
-/// One of up to 128 bytes may not be sized.
+/// A `RecordLocation` stores the record length rounded up by at most 1/16. A length of 128 bytes or
+/// less may be a placeholder, so it gives no lower bound.
 u64 Query::value_bytes_at_least(Bytes key) const {
   const bitcask::Found found = records_.find(key);
   if (found.where != bitcask::Found::Where::file) return found.value.size();
@@ -40,7 +40,7 @@ void Change::put(u32 offset, u32 length, Bytes key, Bytes value) {
   records_.put(key, value, location);
 }
 
-/// The value stays in memory until it is on disk, unless an earlier incarnation wrote it.
+/// The value stays in memory until it is on disk, unless it was already written before a restart.
 void Change::put_computed(Bytes key, Bytes value, Bytes more) {
   const std::size_t from = computed_.size();
   computed_.insert(computed_.end(), value.begin(), value.end());

@@ -1,12 +1,15 @@
-// What a node knows of a state machine: how it validates, applies and answers commands.
+// The interface between a node and its replicated state machine. It is independent of Raft.
 //
-// A command is the payload of a log entry: 16 bytes of the machine's own, then records as
-// bitcask/format/record.hpp lays them out. A machine keeps its state in two places: values by key
-// in the node's Records, which stay in the log and need not fit in memory, and whatever it has in
-// members of its own.
+// A command is the payload of a log entry: a 16-byte machine-specific header, then Bitcask records
+// (bitcask/format/record.hpp). A machine keeps state in two places. Values in the node's `Records`
+// stay on disk and need not fit in memory. Its own data members are serialized into snapshots.
 //
-// Replicas must agree, so a machine decides by the command, by its state, and by the index and the
-// time of the entry alone: not by clocks, addresses, random numbers or the order of hash tables.
+// A machine does no I/O. If a command needs a value from disk, the machine changes nothing and
+// returns `ApplyStatus::waits`; the node loads the value and retries.
+//
+// Applying a command must be deterministic. The result may depend only on the command, the state,
+// and the entry's index and timestamp, never on clocks, addresses, random numbers or hash table
+// order.
 #pragma once
 
 #include <array>
@@ -30,29 +33,30 @@ class AnyMachine;
 
 namespace snowflk::machine {
 
-/// Which entry it is, and when its leader stamped it.
+/// The index and term of a log entry, and the timestamp that its leader assigned.
 struct EntryHead {
   LogIndex index;
   Term term;
   WallTime time;
 };
 
-/// Where an entry's payload lies in this node's log. The offsets of its records count from there.
+/// The location of an entry's payload in the local log. Record offsets are relative to it.
 struct EntryPlace {
   u64 segment = 0;
-  u64 offset = 0;  // of the payload's first byte; a multiple of 8
-  /// The derived records that earlier incarnations have written, from those of this entry on.
+  u64 offset = 0;  // file offset of the payload; a multiple of 8
+  /// Computed values (such as INCR results) for this and later entries that were already written to
+  /// disk before a restart.
   std::span<const bitcask::DerivedDurable> derived{};
-  bool has_peers = false;  // They may lack those records.
+  bool has_peers = false;  // if true, other replicas may lack the records in `derived`
 };
 
-/// The values that were read from disk for a command, and the list of those that it lacks.
+/// The values already read from disk for a command, and the locations still to be read.
 struct LoadedValues {
   const bitcask::Operands& operands;
   std::vector<bitcask::RecordLocation>& wanted;
 };
 
-/// What a command that reads is given: the records, and where to write its reply.
+/// The context of a read: access to the records, and the reply writer.
 class Query {
  public:
   Query(const bitcask::Records& records, const LoadedValues& given, ReplyWriter& answer,
@@ -61,9 +65,9 @@ class Query {
 
   ReplyWriter& reply;
 
-  /// The entry of the command; for a read, the last one applied.
+  /// The command's log index. For a read, the last applied index.
   [[nodiscard]] LogIndex index() const { return index_; }
-  /// It differs from read to read.
+  /// A number that varies between reads. RANDOMKEY uses it as a seed.
   [[nodiscard]] u64 nonce() const { return nonce_; }
   [[nodiscard]] const bitcask::Records& records() const { return records_; }
   [[nodiscard]] bool has(Bytes key) const {
@@ -71,8 +75,8 @@ class Query {
   }
   /// How many keys there are.
   [[nodiscard]] u64 size() const { return records_.size(); }
-  /// Whether the key is absent or its value can be had at once. If not, the node reads it and runs
-  /// the command again: it must change nothing before it has all values.
+  /// Returns true if the key is absent or its value is in memory. Otherwise the node reads the
+  /// value and retries the command, so a command must change nothing until it has all its values.
   [[nodiscard]] bool at_hand(Bytes key) const {
     const bitcask::Found found = records_.find(key);
     if (found.where != bitcask::Found::Where::file || given_.operands.find(found.location)) {
@@ -81,19 +85,20 @@ class Query {
     given_.wanted.push_back(found.location);
     return false;
   }
-  /// Whether the key exists, and its value will never be at hand.
+  /// Whether the key exists but its value is corrupt.
   [[nodiscard]] bool is_damaged(Bytes key) const;
-  /// Nothing if the key is absent. Borrowed until the records change. REQUIRES: at_hand(key).
+  /// Returns nullopt if the key is absent. The bytes are valid until the records change. REQUIRES:
+  /// `at_hand(key)`.
   [[nodiscard]] std::optional<Bytes> value_of(Bytes key) const {
     const auto value = records_.value_of(key, given_.operands);
     if (value) spend(value->size());
     return value;
   }
-  /// The size of the value, or the smallest that it can have if it is not at hand; 0: no such key.
+  /// The value's size if it is in memory, otherwise a lower bound. 0 if the key is absent.
   [[nodiscard]] u64 value_bytes_at_least(Bytes key) const;
 
-  /// Counts work for the budget of the node's step. A unit is about as much as one byte costs. The
-  /// values that a command sees or computes are counted already.
+  /// Charges CPU work to the budget of the current node step. One unit is roughly the cost of
+  /// processing one byte. Values that a command reads or computes are charged automatically.
   void spend(u64 work) const { work_ += work; }
   [[nodiscard]] u64 work() const { return work_; }
 
@@ -105,25 +110,25 @@ class Query {
   mutable u64 work_ = 0;
 };
 
-/// A command that the node itself carries out. It changes nothing in the machine.
+/// A command that the node executes itself. It does not change the state machine.
 struct AdminCommand {
   enum class Kind : u8 {
-    replace_member,  // a member, and the directory that it has instead of its lost one
-    give_up,         // members that the cluster does not wait for; 0: none
+    replace_member,  // operands: a member that lost its disk, and the id of its new data directory
+    give_up,         // operands: members that a version upgrade need not wait for; 0 if unused
   };
   static constexpr u32 kOperandsMax = 4;
   Kind kind{};
-  std::array<i64, kOperandsMax> operands{};  // as a client gave them: any numbers
+  std::array<i64, kOperandsMax> operands{};  // client input, not yet validated
 };
 
 /// Where a command puts its results.
 struct Outcome {
   ReplyWriter& reply;                      // one reply is appended
-  std::vector<bitcask::Derived>& derived;  // what was computed is appended
-  std::optional<AdminCommand>& order;      // set if the command is one
+  std::vector<bitcask::Derived>& derived;  // receives computed values that must be written to disk
+  std::optional<AdminCommand>& order;      // set if the entry is an admin command
 };
 
-/// What a command from the log is given. It may change the records as well.
+/// The context for applying a committed command. Adds write access to the records.
 class Change : public Query {
  public:
   Change(bitcask::Records& records, const LoadedValues& given, const EntryHead& head,
@@ -135,25 +140,25 @@ class Change : public Query {
         outcome_(outcome),
         computed_(computed) {}
 
-  /// When the entry's leader stamped it. Replicas have no other clock in common.
+  /// The timestamp that the leader gave the entry. It is the only clock that all replicas share.
   [[nodiscard]] WallTime time() const { return head_.time; }
 
-  /// Sets `key` to `value`: a record of the command, `length` bytes at `offset` of its payload. The
-  /// value stays there.
+  /// Sets `key` to `value` by pointing the keydir at a record within the log entry. The record has
+  /// `length` bytes, at `offset` in the payload.
   void put(u32 offset, u32 length, Bytes key, Bytes value);
-  /// The same for many keys.
+  /// Returns a batched form of put(), for commands with many keys.
   bitcask::BulkPuts bulk() { return {records_, place_.segment, place_.offset}; }
   /// Sets `key` to a computed value: `value` followed by `more`.
   void put_computed(Bytes key, Bytes value, Bytes more = {});
-  /// The new value of `key` depends on a damaged one. It is the one that an earlier incarnation
-  /// has computed, or damaged too.
+  /// Sets `key` when its new value cannot be computed because an input is corrupt. A node without
+  /// peers reuses the result written before a restart, if any. Otherwise marks the key as damaged.
   void put_unknown(Bytes key);
   /// Deletes `key`. Returns whether it existed.
   bool erase(Bytes key) { return records_.erase(key); }
   void erase_all() { records_.erase_all(); }
   void set_deadline(Bytes key, WallTime deadline) { records_.set_deadline(key, deadline); }
   void mark_damaged(Bytes key) { records_.put_unread(key, bitcask::kDamageMark); }
-  /// The command is an order to the node.
+  /// Passes an admin command to the node for execution.
   void order(const AdminCommand& order) { outcome_.order = order; }
 
  private:
@@ -167,44 +172,45 @@ class Change : public Query {
   u32 next_sub_ = 0;
 };
 
-/// How a command is carried out.
+/// How a command is executed.
 enum class Access : u8 {
-  malformed,  // it is no command, or one of a later version
+  malformed,  // invalid, or requires a newer protocol version
   read,       // through ReadIndex, without an entry in the log
   write,      // through the log
 };
 
 struct CommandInfo {
   Access access = Access::malformed;
-  u16 since = 0;  // the version of the wire that has added the command; 0: the first
+  u16 since = 0;  // the protocol version that added the command; 0 if it has always existed
   std::optional<AdminCommand> order = std::nullopt;
-  bool frees = false;  // it only deletes, so it may use the reserve of a full disk
-  std::optional<Bytes> needs = std::nullopt;  // the key whose value a write needs; in the command
-  std::optional<NodeCommand> of_node = std::nullopt;  // Only Replica::judge() sets it.
-  u32 type_version = 1;     // the version of the machine's type that it needs
-  bool needs_time = false;  // It is a read whose reply changes with the time.
-  i64 span_ms = 0;          // the shortest time from now that it gives a key; 0: none
+  bool frees = false;  // stores no value, so it may use the reserved space when the disk is full
+  // The key whose current value a write reads. Points into the command.
+  std::optional<Bytes> needs = std::nullopt;
+  std::optional<NodeCommand> of_node = std::nullopt;  // set only by `Replica::judge()`
+  u32 type_version = 1;     // the required version of the user-defined type
+  bool needs_time = false;  // a read whose reply depends on the current time, such as TTL
+  i64 span_ms = 0;          // the shortest relative TTL that the command sets, or 0
 };
 
-/// What came of an attempt to run a command.
+/// The result of an attempt to execute a command.
 enum class ApplyStatus : u8 {
   done,
   malformed,  // nothing has changed
-  waits,      // nothing has changed; it needs values that are not at hand
-  stops,      // this program can never apply the entry; the reply is an error that says why
+  waits,      // nothing has changed; retry after loading values from disk
+  stops,      // fatal: this binary cannot apply the entry; the error reply says why
 };
 
-/// The bound of the state that a machine has in its own members. A larger state belongs into the
-/// records.
+/// The size limit of a machine's in-memory state. Larger state belongs in the Bitcask records.
 inline constexpr u64 kStateBytesMax = kShippedBounds.state_bytes_max;
-/// From this version on, a snapshot holds all that a machine decides by, and names its fields.
+/// Since this protocol version, snapshots hold all state that affects apply(), and include field
+/// names.
 inline constexpr u16 kWholeStateSince = 5;
 
-/// The error says why a machine cannot take a state, as a clause: "its Till lacks the field 'sum'".
+/// The result of loading a state. An error is a clause to be embedded in a longer message.
 using Loaded = std::expected<void, std::string>;
 
-/// A state machine. A node makes a new one at each start, loads its snapshot into it, and gives it
-/// the entries after that. So save() must hold everything that apply() decides by.
+/// A replicated state machine. At each start, a node creates one, loads the snapshot and replays
+/// the later entries. save() must therefore include all state that affects apply().
 class Machine {
  public:
   Machine() = default;
@@ -214,59 +220,63 @@ class Machine {
   /// Validates and classifies any bytes from a client or a peer. Commands that are newer than
   /// `version` count as malformed.
   [[nodiscard]] virtual CommandInfo judge(Bytes command, u16 version) const = 0;
-  /// The keys whose values a write needs. Empty if CommandInfo::needs says all.
+  /// All keys whose values a write reads. Empty if `CommandInfo::needs` already covers them.
   [[nodiscard]] virtual std::vector<Bytes> all_needs(Bytes /*command*/,
                                                      const bitcask::Records& /*records*/) const {
     return {};
   }
-  /// A command with the same effect in a cluster of `version`. Empty if it needs or has none.
+  /// Rewrites a command for a cluster on the older protocol `version`. Returns an empty vector if
+  /// that is unnecessary or impossible.
   [[nodiscard]] virtual std::vector<std::byte> older_form(Bytes /*command*/,
                                                           u16 /*version*/) const {
     return {};
   }
-  /// Carries out a command from the log. Any bytes are allowed.
+  /// Applies a committed command. Must tolerate malformed bytes.
   virtual ApplyStatus apply(Bytes command, u16 version, Change& change) = 0;
-  /// Answers a command that changes nothing. REQUIRES: judge() says read.
+  /// Executes a read-only command. REQUIRES: `judge()` classified it as `Access::read`.
   virtual ApplyStatus read(Bytes command, const Query& query) const = 0;
 
-  /// A node is a copyable value, and its machine a part of it.
+  /// Returns a deep copy, so that the simulator can copy a node.
   [[nodiscard]] virtual std::unique_ptr<Machine> clone() const = 0;
-  /// Replaces the shipped bounds in a new machine. All replicas must have the same ones.
+  /// Overrides the default limits of a new machine. All replicas must use the same limits.
   virtual void set_bounds(const NodeBounds& /*bounds*/) {}
-  /// Keys the hash tables of a new machine. Each replica has its own, so it may affect only speed.
+  /// Sets the hash seed of a new machine. It differs between replicas, so it must not affect
+  /// results.
   virtual void set_secret(u64 /*secret*/) {}
-  /// The cluster uses `version` from this entry on. A rule of apply() may change only here.
+  /// Called at the entry where the cluster switches to protocol `version`. The semantics of apply()
+  /// may change only here.
   virtual void begin_version(u16 /*version*/) {}
-  /// The version of its type that it has (core/typed/versioned.hpp).
+  /// The current version of the user-defined type (core/typed/versioned.hpp).
   [[nodiscard]] virtual u32 type_version() const { return 1; }
-  /// The entry at which its state was last upgraded; 0: none. Earlier entries need an older
-  /// version.
+  /// The index of the last type upgrade, or 0. Replaying earlier entries needs an older version of
+  /// the type.
   [[nodiscard]] virtual LogIndex upgraded_at() const { return {}; }
-  /// Goes on in this version of its type, unless it has a later one. After an error it is
+  /// Upgrades to the given type version, unless already on a later one. On error the machine is
   /// unchanged.
   [[nodiscard]] virtual Loaded switch_type(const TypeSwitch& /*wanted*/,
                                            const EntryHead& /*head*/) {
-    return std::unexpected{"it begins a version of a type, and this program replicates none"};
+    return std::unexpected{
+        "it switches the type version, but this program has no user-defined type"};
   }
 
-  /// Appends the state that is not in the records. From the entry that begins kWholeStateSince,
-  /// these bytes depend on the log alone.
+  /// Serializes the state that is not in the records. Once the cluster is on protocol version
+  /// `kWholeStateSince`, the output depends only on the log.
   virtual void save(std::vector<std::byte>& /*out*/) const {}
-  /// About how many bytes that appends. It is cheap.
+  /// A cheap estimate of the size of save()'s output.
   [[nodiscard]] virtual u64 saved_bytes() const { return 0; }
-  /// Takes the state that save() has given, in this program or in another one.
+  /// Restores the output of save(), which may come from a different binary.
   [[nodiscard]] virtual Loaded load(Bytes saved);
-  /// The same in the form that snapshots have before kWholeStateSince.
+  /// save() and load() in the legacy positional format, used before `kWholeStateSince`.
   virtual void save_by_place(std::vector<std::byte>& out) const { save(out); }
   [[nodiscard]] virtual Loaded load_by_place(Bytes saved) { return load(saved); }
-  /// The state of a user's type (core/typed); null: this is none.
+  /// The state of the user-defined type (core/typed), or null for other machines.
   [[nodiscard]] virtual const AnyMachine* typed() const { return nullptr; }
 
  protected:
   Machine(const Machine&) = default;
 };
 
-/// A machine that is copied with its owner.
+/// An owning pointer that clones the machine when copied.
 class Held {
  public:
   explicit Held(std::unique_ptr<Machine> machine) : machine_(std::move(machine)) {}
@@ -288,7 +298,7 @@ class Held {
   std::unique_ptr<Machine> machine_;
 };
 
-/// A kind of state machine. Lives as long as the program.
+/// A factory for state machines of one type. Lives as long as the program.
 class Type {
  public:
   Type() = default;
@@ -296,12 +306,12 @@ class Type {
   Type(const Type&) = delete;
   Type& operator=(const Type&) = delete;
 
-  /// A machine in its first state.
+  /// Creates a machine in its initial state.
   [[nodiscard]] virtual std::unique_ptr<Machine> make() const = 0;
-  /// The first and the last version of the type that the program has.
+  /// The range of type versions that this binary supports.
   [[nodiscard]] virtual u32 oldest_version() const { return 1; }
   [[nodiscard]] virtual u32 newest_version() const { return 1; }
-  /// A hash of what it means by `version`. Programs that can work together have equal ones.
+  /// A fingerprint of the schema of type version `version`. Compatible binaries have the same one.
   [[nodiscard]] virtual u64 mark_of(u32 /*version*/) const { return 0; }
 };
 

@@ -10,13 +10,13 @@
 namespace snowflk::machine {
 namespace {
 
-/// Whether the machine must not see `command`: it only knows the bytes before a SessionTag.
+/// Whether the session bit is set. Such a command may reach the machine only without its tag.
 bool is_marked(Bytes command) {
   return !command.empty() && (command.front() & std::byte{kInSession}) != std::byte{0};
 }
 
-/// The error of a user's type can have any text. If it began like a verdict on the session, a
-/// client would send the call again in a new one.
+/// Prefixes "ERR " to an error from a user-defined type that looks like a session error. Otherwise
+/// the client would retry the already executed command in a new session.
 void keep_verdicts_apart(ReplyWriter& reply, std::size_t from) {
   const Bytes made = reply.since(from);
   if (made.empty() || made.front() != static_cast<std::byte>(ReplyKind::error)) return;

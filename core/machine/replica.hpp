@@ -1,8 +1,8 @@
-// A state machine with its records and sessions, as one node has them. Applies committed entries in
-// their order.
+// One node's copy of the replicated state: the state machine, its records and the client sessions.
+// Applies committed entries in log order. Usage:
 //
 //   1. Call apply(), or read() for a command that changes nothing.
-//   2. If it waits, read and check the values that `given.wanted` lists. Add each to the operands,
+//   2. On `waits`, read and verify the values in `given.wanted`. Add each to `given.operands`,
 //      and call records().remember(). Then try again.
 #pragma once
 
@@ -14,7 +14,6 @@
 
 namespace snowflk::machine {
 
-/// A copyable value.
 class Replica {
  public:
   Replica(const Type& type, const bitcask::Records::Options& options)
@@ -22,15 +21,15 @@ class Replica {
     machine_->set_secret(options.secret);
   }
 
-  /// As Machine::judge(), and it also knows node_command.hpp.
+  /// Like `Machine::judge()`, but also recognizes node commands and session tags.
   [[nodiscard]] CommandInfo judge(Bytes command, u16 version) const;
   [[nodiscard]] std::vector<Bytes> all_needs(Bytes command) const {
     const auto call = decode_session_call(command);
     return machine_->all_needs(call ? call->command : command, records_);
   }
-  /// Carries out the next entry, or skips it if it is malformed: every replica sees the same bytes.
-  /// REQUIRES: head.index == applied().next(), the entry is durable at `place`. `command` and
-  /// `given` borrow nothing from this replica.
+  /// Applies the next entry. A malformed one is skipped, which is safe because every replica sees
+  /// the same bytes. REQUIRES: head.index == applied().next(), the entry is durable at `place`, and
+  /// neither `command` nor `given` points into this replica.
   ApplyStatus apply(const EntryHead& head, Bytes command, u16 version, const EntryPlace& place,
                     const LoadedValues& given, const Outcome& outcome);
   /// Passes over an entry that has no command. REQUIRES: head.index == applied().next().
@@ -39,27 +38,27 @@ class Replica {
     last_work_ = 0;
     chain(head, Bytes{}, Bytes{});
   }
-  /// The digest forgets the entries so far, except for their number.
+  /// Restarts the hash chain, seeding it with the applied index.
   void restart_digest() { digest_ = applied_.value; }
-  /// Continues from a snapshot: the entry that was applied last, and the digest after it. The
-  /// caller loads the records and the machine.
+  /// Restores the applied index and the digest from a snapshot. The caller loads the records and
+  /// the machine.
   void restore(LogIndex applied, u64 digest) {
     applied_ = applied;
     digest_ = digest;
   }
-  /// Answers a command that changes nothing from the present state. REQUIRES: the machine judges it
-  /// as one that reads. If `work` is not null, it gets what the attempt has cost (Query::spend).
+  /// Executes a read against the current state. If `work` is not null, it receives the cost (see
+  /// Query::spend). REQUIRES: the command is classified as `Access::read`.
   ApplyStatus read(Bytes command, const LoadedValues& given, ReplyWriter& reply, u64 nonce = 0,
                    u64* work = nullptr) const {
-    const auto call = decode_session_call(command);  // A read may run twice, so it needs none.
+    const auto call = decode_session_call(command);  // Reads need no deduplication: drop the tag.
     const Query query{records_, given, reply, applied_, nonce};
     const ApplyStatus ran = machine_->read(call ? call->command : command, query);
     if (work != nullptr) *work = command.size() + query.work();
     return ran;
   }
-  /// What the entry that was just applied or skipped has cost.
+  /// The cost of the last applied or skipped entry, in units of Query::spend().
   [[nodiscard]] u64 last_work() const { return last_work_; }
-  /// hash64(command, 0) of that entry.
+  /// hash64(command, 0) of the last applied or skipped entry.
   [[nodiscard]] u64 last_hash() const { return last_hash_; }
 
   /// The last entry applied; zero at first.

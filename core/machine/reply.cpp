@@ -53,7 +53,7 @@ void ReplyWriter::error(ErrorKind kind, std::string_view text) {
 
 namespace {
 
-/// Takes numbers and bytes off the front. Once something is missing it takes nothing more.
+/// A bounds-checked reader. After a read runs past the end, all later reads fail too.
 class Cursor {
  public:
   explicit Cursor(Bytes rest) : rest_(rest) {}
@@ -77,7 +77,7 @@ class Cursor {
   bool ok_ = true;
 };
 
-/// Takes the value at the front of `rest`. False if there is none.
+/// Consumes one value from `rest`. Returns false if it is truncated or malformed.
 bool take_value(Bytes& rest, ReplyValue& value) {
   Cursor cursor(rest);
   value = ReplyValue{};
@@ -102,8 +102,8 @@ bool take_value(Bytes& rest, ReplyValue& value) {
   return true;
 }
 
-/// The error of a user's type can have any text. If it began like a refusal, clients would send a
-/// command again that was carried out.
+/// Prefixes "ERR " to an error from a user-defined type that looks like a retryable error.
+/// Otherwise clients would resend a command that was already executed.
 void write_error(const ReplyValue& value, std::vector<std::byte>& out) {
   const std::string_view text = as_text(value.bytes);
   if (value.error == ErrorKind::command && kind_told_by(text) != ErrorKind::command) {

@@ -1,5 +1,4 @@
-// Replies of the machine and of the node, in the compact form in which one node sends them to
-// another.
+// The compact binary encoding of replies, used within a node and for forwarded requests.
 //
 // A value is a tag byte and its content:
 //
@@ -7,9 +6,9 @@
 //   4 array: u32 count, values      5 error: kind u8, u32 length, text
 //   6 simple: u32 length, text      7 nil in place of an array
 //
-// The kind of an error says whether the command was carried out, so that a client knows whether it
-// may try again: 1 it was, 2 it was not and never will be, 3 the outcome is unknown. Nested arrays
-// and tag 7 answer only commands of minor 5.
+// An error's kind tells the client whether a retry is safe: 1 the command was executed, 2 it was
+// not and never will be, 3 the outcome is unknown. Nested arrays and tag 7 occur only in replies to
+// commands of protocol version 5 or later.
 #pragma once
 
 #include <optional>
@@ -23,9 +22,9 @@
 namespace snowflk::machine {
 
 enum class ErrorKind : u8 {
-  command = 1,  // the command was carried out, and the error is its answer
-  refused = 2,  // it was not carried out and never will be: the client may try again
-  unknown = 3,  // it may have been carried out, or may be later
+  command = 1,  // the command was executed, and this error is its result
+  refused = 2,  // definite failure: not executed and never will be, so a retry is safe
+  unknown = 3,  // indeterminate: the command may have been executed, or may be later
 };
 SNOWFLK_NAMES(ErrorKind, command, refused, unknown);
 
@@ -41,8 +40,8 @@ enum class ReplyKind : u8 {
 };
 SNOWFLK_NAMES(ReplyKind, nil, ok, integer, bulk, array, error, simple, nil_array);
 
-// What a node answers when it cannot carry out a request. Clients look at the first word, so it
-// must not change. Where RedisRaft has such an error, these are its words.
+// The errors for requests that a node cannot execute. Clients match on the first word, so it must
+// not change. The wording follows RedisRaft where it has an equivalent error.
 inline constexpr std::string_view kNoLeaderText = "CLUSTERDOWN No Raft leader";
 inline constexpr std::string_view kRemovedText =
     "CLUSTERDOWN this node was removed from its cluster: ask another one";
@@ -70,7 +69,7 @@ class ReplyWriter {
   void ok() { tag(ReplyKind::ok); }
   void integer(i64 number);
   void bulk(Bytes bytes);
-  /// A word of the machine's own, such as a type: one line.
+  /// A RESP simple string, such as the reply to TYPE. Must be one line.
   void simple(std::string_view text);
   /// `count` values follow.
   void array(u32 count);
@@ -78,7 +77,7 @@ class ReplyWriter {
   void error(ErrorKind kind, std::string_view text);
 
   [[nodiscard]] std::vector<std::byte>& buffer() const { return *out_; }
-  /// The present end of the buffer, and the bytes from `position` to the end.
+  /// The current write offset. Pass it to since() to get the bytes appended afterwards.
   [[nodiscard]] std::size_t position() const { return out_->size(); }
   [[nodiscard]] Bytes since(std::size_t position) const { return Bytes{*out_}.subspan(position); }
 
@@ -92,13 +91,13 @@ class ReplyWriter {
 /// One value of a reply. Borrows its bytes.
 struct ReplyValue {
   ReplyKind kind = ReplyKind::nil;
-  ErrorKind error = ErrorKind::command;  // of an error
-  i64 integer = 0;                       // of an integer
-  u32 count = 0;                         // of an array: its items come next
-  Bytes bytes;                           // of a bulk; the text of an error or a simple reply
+  ErrorKind error = ErrorKind::command;  // set if `kind` is error
+  i64 integer = 0;                       // set if `kind` is integer
+  u32 count = 0;                         // for an array: the number of items that follow
+  Bytes bytes;                           // the content of a bulk string, simple string or error
 };
 
-/// Reads a reply whose bytes were checked: a single value, or an array's head and then its items.
+/// A view of a validated reply: a single value, or an array header followed by its items.
 class ReplyView {
  public:
   [[nodiscard]] const ReplyValue& head() const { return head_; }
@@ -116,10 +115,10 @@ class ReplyView {
   Bytes items_;
 };
 
-/// Checks `reply`, which may be any bytes. Nothing if they are no reply.
+/// Validates untrusted bytes. Returns nullopt if they are not a well-formed reply.
 std::optional<ReplyView> decode_reply(Bytes reply);
 
-/// Appends `reply` as RESP. If it is no reply, appends nothing and returns false.
+/// Appends `reply` as RESP. If it is malformed, appends nothing and returns false.
 bool write_resp(Bytes reply, wire::Protocol protocol, std::vector<std::byte>& out);
 
 }  // namespace snowflk::machine

@@ -8,10 +8,10 @@
 namespace snowflk::machine {
 namespace {
 
-/// An id is the index of its entry, and so many bits of the entry's time. So a client of a cluster
-/// that was restored from a backup hardly meets another session with its id.
+/// A session id combines its entry's index with this many timestamp bits. Indexes are reused after
+/// a restore from backup, and the extra bits make a collision with an old client's id unlikely.
 constexpr u64 kTimeBits = 16;
-/// A reply keeps the memory of the one before it only up to this size.
+/// A session's reply buffer is reused only up to this capacity.
 constexpr std::size_t kSpareBytesMax = 256;
 
 struct SavedSession {
@@ -32,7 +32,7 @@ std::size_t Sessions::place_of(u64 session) const {
   return static_cast<std::size_t>(found - sessions_.begin());
 }
 
-/// The stamps of a log never fall, so the difference is not negative.
+/// Log timestamps never decrease, so the difference is not negative.
 bool Sessions::has_expired(const Session& session, WallTime time) const {
   return static_cast<u64>(time.value) - static_cast<u64>(session.used_at.value) > bounds_.idle_ms;
 }
@@ -45,7 +45,7 @@ void Sessions::drop_if(Is is) {
 }
 
 u64 Sessions::open(const SessionBounds& bounds, LogIndex index, WallTime time) {
-  // This comes first: a longer time in the new bounds must not revive a session.
+  // Expire under the old limits first, so that a longer idle timeout cannot revive a session.
   drop_if([&](const Session& session) { return has_expired(session, time); });
   bounds_ = bounds;
   const u64 id =
@@ -61,7 +61,7 @@ bool Sessions::close(u64 session, WallTime time) {
   const bool was_open = !has_expired(sessions_[at], time);
   bytes_ -= sessions_[at].reply.size();
   sessions_.erase(sessions_.begin() + static_cast<std::ptrdiff_t>(at));
-  if (sessions_.empty()) bounds_ = {};  // save() would not keep them.
+  if (sessions_.empty()) bounds_ = {};  // Match what save() and load() would yield.
   return was_open;
 }
 
@@ -84,8 +84,8 @@ void Sessions::record(const SessionTag& call, Bytes reply, LogIndex index, WallT
   keep_bounds();
 }
 
-/// Past a bound, the sessions that were idle for longest expire until an eighth of it is free, so
-/// that this work is rare. The one that was used last always stays.
+/// When a limit is exceeded, evicts least recently used sessions down to 7/8 of the limit, which
+/// amortizes the sort. The most recently used session always stays.
 void Sessions::keep_bounds() {
   const bool too_many = sessions_.size() > bounds_.sessions;
   const bool too_large = bytes_ > bounds_.bytes;

@@ -1,7 +1,8 @@
-// Exactly once (thesis §6.3): for each session, the number of its last call and the reply to it.
+// Client sessions for exactly-once semantics (Raft thesis §6.3). Each session stores the sequence
+// number of its last request and the reply.
 //
-// They are replicated state. Only entries change them, and only the log's time and the log's bounds
-// let them expire. A session that has expired is never used again, so no call runs twice.
+// Sessions are replicated state. Only log entries change them, and expiry uses only timestamps and
+// limits from the log. An expired session is never revived, so no request executes twice.
 #pragma once
 
 #include <optional>
@@ -18,47 +19,46 @@ inline constexpr std::string_view kNoSessionText =
 inline constexpr std::string_view kOutdatedCallText =
     "OUTDATED the session has had a later call, and keeps only the reply to that";
 
-/// A copyable value.
 class Sessions {
  public:
   enum class Verdict : u8 {
-    is_new,    // the machine carries it out
-    repeated,  // it was carried out: reply_of() has the answer
+    is_new,    // not seen before: apply it
+    repeated,  // a duplicate of the last request: reply_of() has the cached reply
     outdated,
     expired,
   };
 
-  /// Returns the id of the new session. `index`, `time`: of the entry.
+  /// Opens a session and returns its id. `index` and `time` are those of the log entry.
   u64 open(const SessionBounds& bounds, LogIndex index, WallTime time);
-  /// Returns whether it was open.
+  /// Closes the session. Returns false if it is unknown or had expired.
   bool close(u64 session, WallTime time);
 
   [[nodiscard]] Verdict judge(const SessionTag& call, WallTime time) const;
-  /// REQUIRES: the verdict on a call of `session` is `repeated`.
+  /// The cached reply. REQUIRES: a request of `session` was classified as `repeated`.
   [[nodiscard]] Bytes reply_of(u64 session) const { return sessions_[place_of(session)].reply; }
-  /// REQUIRES: the verdict on `call` is `is_new`.
+  /// Caches the reply to a request. REQUIRES: `call` was classified as `is_new`.
   void record(const SessionTag& call, Bytes reply, LogIndex index, WallTime time);
 
-  /// Also counts those that have expired since the last one was opened.
+  /// Includes expired sessions that the next open() will remove.
   [[nodiscard]] std::size_t size() const { return sessions_.size(); }
   [[nodiscard]] u64 bytes() const { return bytes_; }
 
   /// Appends nothing if there is no session.
   void save(std::vector<std::byte>& out) const;
-  /// Nothing if save() cannot have written `saved`.
+  /// Restores the output of save(). Returns nullopt if `saved` is malformed.
   static std::optional<Sessions> load(Bytes saved);
 
  private:
   struct Session {
     u64 id = 0;
-    u64 sequence = 0;  // of its last call; 0: it has had none
-    LogIndex used_in;  // the entry of that call, or the one that has opened it
+    u64 sequence = 0;  // sequence number of the last request, or 0
+    LogIndex used_in;  // log index of the last request, or of the entry that opened the session
     WallTime used_at;
     std::vector<std::byte> reply{};
     SNOWFLK_STATE(id, sequence, used_in, used_at, reply);
   };
 
-  /// size() if there is none.
+  /// The session's index in `sessions_`, or size() if it is not found.
   [[nodiscard]] std::size_t place_of(u64 session) const;
   [[nodiscard]] bool has_expired(const Session& session, WallTime time) const;
   template <class Is>
@@ -66,8 +66,8 @@ class Sessions {
   void keep_bounds();
 
   std::vector<Session> sessions_;  // ascending by id
-  SessionBounds bounds_;           // as the last entry has them that opened a session
-  u64 bytes_ = 0;                  // of all replies
+  SessionBounds bounds_;           // from the most recent `open_session` entry
+  u64 bytes_ = 0;                  // total size of the cached replies
   SNOWFLK_STATE(sessions_, bounds_, bytes_);
 };
 
