@@ -1,4 +1,4 @@
-// The commands of a user's type that a node has carried out, for a driver that tells the user.
+// Records the applied commands of a user-defined type, for the `on_applied` callback of a Node.
 #pragma once
 
 #include <memory>
@@ -12,13 +12,13 @@ namespace snowflk::typed {
 
 struct AppliedCall {
   Context context;
-  std::size_t command = 0;  // its place in the type
+  std::size_t command = 0;  // index in the type's command list
   std::string fields;
   std::vector<std::byte> reply;
 };
 
-/// As make_service(). Its machines append to `applied`, which the driver empties after each step. A
-/// call that a session repeats is not carried out, so it is not appended again.
+/// Like make_service(), but its machines append each applied command to `applied`, which the driver
+/// drains after each step. Retries that a session deduplicates are not appended.
 std::unique_ptr<kv::Service> make_noting_service(const AnyType& type,
                                                  std::vector<AppliedCall>& applied);
 

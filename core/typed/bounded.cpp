@@ -9,12 +9,12 @@
 namespace snowflk::typed {
 namespace {
 
-/// A small state is measured again after bound / kMeasuringsMax bytes of commands.
+/// At least `bound_` / `kMeasuringsMax` bytes of commands are applied between two measurements.
 constexpr u64 kMeasuringsMax = 256;
-constexpr u64 kLeastCommandBytes = 64;  // at least what a command adds to the log
+constexpr u64 kLeastCommandBytes = 64;  // charged per command, in addition to its fields
 constexpr i64 kRefusalStandsMs = 1000;
 
-/// For a trial of a command.
+/// Discards the reply of a dry run.
 class NoAnswer final : public Answer {
  public:
   void done() override {}
@@ -38,7 +38,8 @@ Bounded::Bounded(const Bounded& other)
       since_(other.since_),
       refusals_(other.refusals_) {}
 
-/// Replicas that have started from an earlier snapshot have lost their count. So all measure anew.
+/// Older snapshots lack the counters, so replicas may disagree on them. Measuring at this entry
+/// brings them back in sync.
 void Bounded::begin_version(u16 version) {
   if (is_whole_ || version < machine::kWholeStateSince) return;
   is_whole_ = true;
@@ -119,7 +120,7 @@ machine::Loaded Bounded::load(std::string_view saved) {
     if (auto why = shape_difference(*type_, shape)) return std::unexpected{*std::move(why)};
   }
   if (!decoder.ok() || !state_->load_by_name(decoder.rest())) {
-    return std::unexpected{"it holds no state of " + std::string{type_->name()}};
+    return std::unexpected{"it holds no valid state of " + std::string{type_->name()}};
   }
   trial_.reset();
   std::tie(is_whole_, bytes_, since_, refusals_) = std::move(counts);
@@ -134,7 +135,7 @@ machine::Loaded Bounded::load_by_place(std::string_view saved) {
     names.append(names.empty() ? "" : ", ").append(field.name);
   }
   return std::unexpected{"it is from before snowflk 0.2, so it is read by position, and its " +
-                         std::string{type_->name()} + " does not fit this program's fields (" +
+                         std::string{type_->name()} + " does not match this program's fields (" +
                          names + "). Upgrade snowflk first, and change fields later"};
 }
 

@@ -1,15 +1,14 @@
-// The state of a user's type in memory, with a bound on its size.
+// Enforces a size limit on the in-memory state of a user-defined type.
 //
-// Past the bound, it carries out only commands that do not make it larger, and answers the others
-// with an error that begins with "OOM". A trial on a copy shows which they are. Types that keep
-// records in the log have no bound.
+// Over the limit, each command is first dry-run on a copy of the state. If it grows the state, it
+// is rejected with an "OOM" error. Disk-backed types have no limit.
 //
-// Below the bound, the state is measured only after commands of a quarter of its size, so that
-// measuring costs little. By then the state may be larger than the bound.
+// Under the limit, the size is measured again only after commands totaling a quarter of it have
+// been applied. This amortizes the cost, but lets the state overshoot the limit.
 //
-// From machine::kWholeStateSince on, all that it decides by is saved, so all replicas measure at
-// the same entries. And a refusal stands for a second of the log's time: commands of the same kind
-// that are no shorter get no trial.
+// Since protocol version `kWholeStateSince`, snapshots include these counters, so all replicas
+// measure at the same entries. A rejection is then also cached for one second of log time: commands
+// of the same kind and at least the same size are rejected without a dry run.
 #pragma once
 
 #include <memory>
@@ -23,16 +22,15 @@
 
 namespace snowflk::typed {
 
-/// A copyable value.
 class Bounded {
  public:
-  /// A new state of `type`, which must outlive it.
+  /// Creates the initial state of `type`, which must outlive this object.
   explicit Bounded(const AnyType& type);
   Bounded(const Bounded& other);
   Bounded& operator=(const Bounded&) = delete;
   ~Bounded() = default;
 
-  /// As those of machine::Machine.
+  /// See the corresponding methods of machine::Machine.
   void set_bound(u64 bytes) { bound_ = bytes; }
   void begin_version(u16 version);
   void save(std::string& out) const;
@@ -42,15 +40,15 @@ class Bounded {
   [[nodiscard]] machine::Loaded load_by_place(std::string_view saved);
 
   [[nodiscard]] bool is_whole() const { return is_whole_; }
-  /// Goes on with a state of another type.
+  /// Replaces the state with one of another version of the type.
   void replace(const AnyType& type, std::unique_ptr<AnyMachine> state);
 
-  /// As AnyMachine::apply().
+  /// Like AnyMachine::apply(), but enforces the size limit.
   bool apply(std::size_t command, std::string_view fields, const Context& context, Answer& answer);
   [[nodiscard]] const AnyMachine& state() const { return *state_; }
 
  private:
-  /// The last refusal of a kind of command: the size of its fields, and until when it stands.
+  /// A cached rejection: the command's encoded size, and the log time (ms) at which it expires.
   using Refusal = std::pair<u64, i64>;
 
   bool apply_past_bound(std::size_t command, std::string_view fields, const Context& context,
@@ -60,13 +58,13 @@ class Bounded {
 
   const AnyType* type_;
   std::unique_ptr<AnyMachine> state_;
-  /// Equal to state_, or null. It saves a copy for each trial, and decides nothing.
+  /// A copy of `state_` that is reused between dry runs, or null. Purely an optimization.
   std::unique_ptr<AnyMachine> trial_;
   u64 bound_ = machine::kStateBytesMax;
-  bool is_whole_ = false;          // kWholeStateSince has begun
-  u64 bytes_ = 0;                  // when it was last measured
-  u64 since_ = 0;                  // bytes of commands since then
-  std::vector<Refusal> refusals_;  // by the number of the command
+  bool is_whole_ = false;          // the cluster has reached `kWholeStateSince`
+  u64 bytes_ = 0;                  // state size at the last measurement
+  u64 since_ = 0;                  // command bytes applied since the last measurement
+  std::vector<Refusal> refusals_;  // indexed by command
 };
 
 }  // namespace snowflk::typed

@@ -27,7 +27,7 @@ std::string name_of_type(std::string_view description) {
   return std::string{take_line(description)};
 }
 
-/// Whether a command has got more fields, or is new.
+/// Whether the command `here` is new, or is `there` with fields appended.
 bool is_grown(std::string_view here, std::string_view there) {
   if (there.empty()) return true;
   if (!here.starts_with(there) || here.size() == there.size()) return false;
@@ -52,7 +52,7 @@ std::vector<ShapeLine> shape_lines(std::string_view shape) {
   return lines;
 }
 
-/// The first field of `lines` that `others` lacks; null: there is none.
+/// The first field of `lines` that `others` lacks, or null.
 const ShapeLine* first_extra(const std::vector<ShapeLine>& lines,
                              const std::vector<ShapeLine>& others) {
   for (const ShapeLine& line : lines) {
@@ -116,7 +116,7 @@ std::optional<std::string> difference(std::string_view own, std::string_view oth
   if (own == other) return std::nullopt;
   const std::string ours = name_of_type(own);
   const std::string theirs = name_of_type(other);
-  if (ours != theirs) return "it replicates " + theirs + ", and this program " + ours;
+  if (ours != theirs) return "it replicates " + theirs + ", but this program replicates " + ours;
   take_line(own);
   take_line(other);
   while (!own.empty() || !other.empty()) {
@@ -137,15 +137,15 @@ std::optional<std::string> shape_difference(const AnyType& type, std::string_vie
   const std::vector<ShapeLine> there = shape_lines(other);
   const std::string its = "its " + std::string{type.name()};
   if (const ShapeLine* gone = first_extra(there, here)) {
-    return its + " has the field " + quoted(gone->path) + ", and that of this program does not";
+    return its + " has the field " + quoted(gone->path) + ", which this program's type lacks";
   }
   if (const ShapeLine* added = first_extra(here, there)) {
-    return its + " lacks the field " + quoted(added->path) + ", which that of this program has";
+    return its + " lacks the field " + quoted(added->path) + ", which this program's type has";
   }
   const auto [ours, theirs] = std::ranges::mismatch(here, there);
   if (ours == here.end()) return std::nullopt;
   return its + " has the field " + quoted(theirs->path) + " as " + quoted(theirs->kind) +
-         ", and that of this program as " + quoted(ours->kind);
+         ", but this program declares it as " + quoted(ours->kind);
 }
 
 }  // namespace snowflk::typed

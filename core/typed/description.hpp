@@ -1,4 +1,5 @@
-// A user's type as text, so that directories and peers of another type are refused by name.
+// A text schema of a user-defined type's commands. It is used to reject a data directory or a peer
+// of a different type, with an error that names the difference.
 //
 //   Counter
 //   add by=whole number of 64 bits
@@ -19,28 +20,28 @@ namespace snowflk::typed {
 
 /// Describes `version`, or the nearest one that `type` has. Each line ends with a newline.
 std::string describe(const AnyType& type, u32 version = UINT32_MAX);
-/// The version that a description names.
+/// Parses the type version from a description.
 u32 version_in(std::string_view description);
-/// At most 1,000 bytes of a user's text, with spaces in place of control characters.
+/// Truncates `text` to 1,000 bytes and replaces control characters with spaces.
 std::string one_line(std::string_view text);
 
-/// Whether a type may have more than the other one: a command more, or another field at the end of
-/// a command. Then it can read what the other one has written.
+/// Whether our type may extend the other with appended commands or fields. An extended type can
+/// still read the other's log.
 enum class Growth : u8 { refused, allowed };
 
-/// Why a program that replicates `own` cannot work with what was described by `other`, as a
-/// sentence that names both. Nothing: it can. An empty description is the key-value store.
+/// Compares our description `own` with `other`. Returns an error message if they are incompatible.
+/// An empty description stands for the key-value store.
 std::optional<std::string> difference(std::string_view own, std::string_view other, Growth growth);
 
-/// The same for a program with all versions of `own`; null: the key-value store. It is compared in
-/// the version that `other` names.
+/// Like `difference()`, using the version of `own` that `other` names. A null `own` stands for the
+/// key-value store.
 std::optional<std::string> program_difference(const AnyType* own, std::string_view other,
                                               Growth growth);
-/// Whether `other` describes `own` in a version that the program lacks.
+/// Whether `other` describes a version of `own` that this binary does not support.
 bool is_other_version(const AnyType* own, std::string_view other);
 
-/// Why `type` cannot take a state whose shape is `other` (snowflk/shape.hpp), as a clause that
-/// names the type and a field. Nothing: it can.
+/// Compares the state schema of `type` with `other` (snowflk/shape.hpp). On a mismatch, returns an
+/// error message that names the field.
 std::optional<std::string> shape_difference(const AnyType& type, std::string_view other);
 
 }  // namespace snowflk::typed

@@ -1,4 +1,4 @@
-// The versions of a user's type that one program has, and the struct that stands for each.
+// The versions of a user-defined type that a binary supports, and the struct implementing each.
 #pragma once
 
 #include <optional>
@@ -9,24 +9,26 @@
 
 namespace snowflk::typed {
 
-/// Borrows the type.
+/// The `AnyType` must outlive this object.
 class Program {
  public:
   static constexpr u32 kVersionsMax = 64;
 
   /// All versions of `type`.
   explicit Program(const AnyType& type) : Program(type, type.version().number) {}
-  /// Only those up to `newest`. REQUIRES: `type` has that one.
+  /// The versions of `type` up to `newest`. REQUIRES: `type` includes that version.
   Program(const AnyType& type, u32 newest);
 
   [[nodiscard]] u32 oldest() const { return oldest_; }
   [[nodiscard]] u32 newest() const { return newest_; }
   [[nodiscard]] bool has(u32 version) const { return oldest_ <= version && version <= newest_; }
-  /// The struct of `version`, or of the nearest one that the program has.
+  /// The type that implements `version`, clamped to the supported range.
   [[nodiscard]] const AnyType& type(u32 version = UINT32_MAX) const;
-  /// "version 1 of Bank, and this program has only version 2"
+  /// Error text for an unsupported version: "version 1 of Bank, and this program has only version
+  /// 2".
   [[nodiscard]] std::string lacks(u32 version) const;
-  /// Why a version cannot carry out the commands of the one before it, as a sentence.
+  /// Returns an error message if there are too many versions, or if one is not backward compatible
+  /// with the commands of its predecessor.
   [[nodiscard]] std::optional<std::string> invalid() const;
 
  private:

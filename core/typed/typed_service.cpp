@@ -18,8 +18,8 @@ namespace {
 constexpr u8 kVersion = 2;
 constexpr std::size_t kNeedsOffset = 8;
 
-/// Writes an answer as a reply. Commands can give any text, so errors are made one line, and an
-/// answer that is too large becomes an error.
+/// Encodes the result of user code as a reply. Error messages are reduced to one line, and an
+/// oversized reply is replaced by an error.
 class ReplyAnswer final : public Answer {
  public:
   explicit ReplyAnswer(std::vector<std::byte>& out) : out_(out), from_(out.size()), reply_(out) {}
@@ -42,7 +42,7 @@ class ReplyAnswer final : public Answer {
   }
 
  private:
-  /// Whether the text begins with a word such as "WRONGTYPE".
+  /// Whether the text begins with a Redis error prefix such as "WRONGTYPE".
   static bool has_code(std::string_view text) {
     const std::size_t end = text.find(' ');
     return end != text.npos && end >= 3 &&
@@ -55,7 +55,7 @@ class ReplyAnswer final : public Answer {
   machine::ReplyWriter reply_;
 };
 
-/// Notes which command runs.
+/// Publishes the executing command in `Running` for the duration of a scope.
 class Current {
  public:
   Current(Running now, Running* running) : running_(running) {
@@ -73,14 +73,14 @@ class Current {
   Running* running_;
 };
 
-/// Cluster-wide orders, such as RAFT.REPLACE, have the same form in all programs.
+/// Decodes an admin command such as RAFT.REPLACE. These use the key-value encoding for all types.
 std::optional<kv::CommandView> order_in(Bytes payload, u16 version) {
   const auto command = kv::decode_command(payload, version);
   if (!command || !kv::order_of(*command)) return std::nullopt;
   return *command;
 }
 
-/// The version of the type that `payload` needs; 0: it is no command of a user's type.
+/// The minimum type version for `payload`, or 0 if it is not a command of a user-defined type.
 u32 needed_by(Bytes payload) {
   if (payload.size() <= bitcask::kPayloadPrefixBytes || payload[1] != std::byte{0} ||
       machine::version_in(payload[0]) != kVersion) {
@@ -192,7 +192,7 @@ class TypedMachine final : public machine::Machine {
     return type_.commands()[call.command].stored != StoredAs::nothing;
   }
 
-  /// Carries out a command on the records of the log. `change`: null for one that reads.
+  /// Executes a command of a disk-backed type against the records. `change` is null for a read.
   machine::ApplyStatus run_stored(const Call& call, const machine::Query& query,
                                   machine::Change* change) const {
     const Bytes key = as_bytes(call.fields).first(type_.key_bytes(call.command, call.fields));
@@ -246,7 +246,7 @@ class TypedService final : public kv::Service {
         rows_.push_back(spec);
       }
     }
-    synopses_.reserve(type.commands().size());  // The rows borrow them.
+    synopses_.reserve(type.commands().size());  // `rows_` holds views: must not reallocate.
     for (const CommandShape& shape : type.commands()) {
       std::string& synopsis = synopses_.emplace_back();
       for (const FieldShape& field : shape.fields) {
@@ -268,7 +268,7 @@ class TypedService final : public kv::Service {
     table_ = kv::CommandTable{rows_};
   }
 
-  /// The service of all versions of `type`. It owns that of each older program.
+  /// Builds the service for the newest version of `type`, chained to one for each older version.
   static std::unique_ptr<TypedService> of(const AnyType& type, Running* running,
                                           std::vector<AppliedCall>* applied) {
     const Program all{type};
@@ -315,7 +315,7 @@ class TypedService final : public kv::Service {
     return fewest;
   }
 
-  /// The oldest struct that has the command with so many fields; null: none has.
+  /// The oldest version of the type in which the command has `fields` fields, or null.
   [[nodiscard]] const AnyType* first_with(u32 command, std::size_t fields) const {
     const AnyType* first = nullptr;
     for (const AnyType* one = &type_; one != nullptr; one = one->previous()) {
@@ -325,8 +325,8 @@ class TypedService final : public kv::Service {
     return first;
   }
 
-  /// Takes the fields off the end that have their defaults, so that an older version can carry the
-  /// command out. `words` are encoded by `first` as `fields`. Returns the first version that can.
+  /// Drops trailing fields that have their default values, so that older type versions can apply
+  /// the command. On entry, `fields` is `words` as encoded by `first`. Returns the minimum version.
   u32 shorten(u32 command, std::span<const std::string_view> words, const AnyType* first,
               std::string& fields) const {
     const auto meaning = [&](std::string_view encoded) {
@@ -384,7 +384,7 @@ class TypedService final : public kv::Service {
     return {};
   }
 
-  /// "ERR add: 'x' does not fit 'by' (whole number of 64 bits)"
+  /// The error for an argument that does not parse as the type of field `at`.
   [[nodiscard]] kv::CommandError misfit(u32 number, std::size_t at, std::string_view word) const {
     const CommandShape& shape = type_.commands()[number];
     const FieldShape& field = shape.fields[at];
@@ -393,7 +393,7 @@ class TypedService final : public kv::Service {
   }
 
   Program program_;
-  const AnyType& type_;  // of its newest version
+  const AnyType& type_;  // the newest version
   Running* running_;
   std::vector<AppliedCall>* applied_;
   std::unique_ptr<TypedService> older_;
@@ -417,7 +417,7 @@ std::optional<Call> read_call(const AnyType& type, Bytes payload) {
   }
   const auto record = bitcask::decode_record(payload.subspan(kPrefix));
   if (!record || record->bytes != payload.size() - kPrefix) return std::nullopt;
-  // The key and the value lie side by side.
+  // The record's key and value are contiguous, and together form the fields.
   const std::string_view fields = as_text(payload.subspan(
       kPrefix + bitcask::kRecordHeaderBytes, record->key.size() + record->value.size()));
   if (record->key.size() != type.key_bytes(number, fields)) return std::nullopt;
@@ -425,12 +425,12 @@ std::optional<Call> read_call(const AnyType& type, Bytes payload) {
 }
 
 std::string phrase(const AnyType& type, const Call& call) {
-  constexpr std::size_t kShown = 40;  // of a word
+  constexpr std::size_t kShown = 40;  // bytes shown per argument
   std::vector<std::string> words;
   static_cast<void>(type.words_of(call.command, call.fields, words));
   const std::vector<CommandShape>& sent = Program{type}.type(call.needs).commands();
   if (call.command < sent.size() && words.size() > sent[call.command].fields.size()) {
-    words.resize(sent[call.command].fields.size());  // The client knew no later fields.
+    words.resize(sent[call.command].fields.size());  // Omit fields added by newer versions.
   }
   std::string text = type.commands()[call.command].name;
   for (const std::string& word : words) text += " " + word.substr(0, kShown);
@@ -439,7 +439,7 @@ std::string phrase(const AnyType& type, const Call& call) {
 
 bool apply(Versioned& machine, const Call& call, const Context& context,
            std::vector<std::byte>& reply, Running* running) {
-  if (call.needs > machine.version()) return false;  // No leader appends it before the switch.
+  if (call.needs > machine.version()) return false;  // Leaders reject it until the upgrade.
   const Current current{{.call = &call, .index = context.index}, running};
   ReplyAnswer answer{reply};
   if (!machine.apply(call.command, call.fields, context, answer)) return false;
@@ -473,10 +473,10 @@ std::optional<std::string> invalid(const AnyType& type) {
     });
     if (!plain) return what + " needs a name of lower-case letters, digits, '_', '.' and '-'";
     const kv::CommandSpec* const known = kv::command_table().find(as_bytes(shape.name));
-    // Types had these names before the server did, so a type keeps them.
+    // These server commands were added later, so existing types may already use their names.
     const bool gives_way = known != nullptr && (known->flags & kv::kGivesWay) != 0;
     if (known != nullptr && TypedService::is_of_server(*known) && !gives_way) {
-      return what + " has the name of a command of the server: give it a command_name";
+      return what + " has the name of a built-in command: give it a command_name";
     }
     if (std::ranges::count(commands, shape.name, &CommandShape::name) > 1) {
       return "two commands" + of_type + " are named " + shape.name;

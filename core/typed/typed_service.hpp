@@ -1,15 +1,17 @@
-// Replicates a user's type (snowflk/replicated.hpp).
+// Adapts a user-defined type (snowflk/replicated.hpp) to the node's state machine interface, so
+// that it runs in the same server and simulator as the key-value store. versioned.hpp adds
+// upgrades, and bounded.hpp a size limit. Both depend only on the log, so replicas agree.
 //
-// A command is one entry of the log:
+// Each command is one log entry:
 //
 //   0  version u8    2; the key-value store has 1
 //   1  zero u8
-//   2  number u16    the command's place in the type
+//   2  number u16    the index in the type's command list
 //   4  count u32     1
-//   8  needs u32     the first version of the type that has the command with these fields; 0: 1
+//   8  needs u32     the minimum type version for this command and its fields; 0 means 1
 //  12  zeros
 //  16  a record: its key and its value together are the command's fields (snowflk/codec.hpp).
-//      Only commands that set a record of the log have a key (StoredAs in any_machine.hpp)
+//      Only commands of disk-backed types have a key (StoredAs in any_machine.hpp)
 #pragma once
 
 #include <memory>
@@ -22,39 +24,39 @@
 
 namespace snowflk::typed {
 
-/// One command of a type. Borrows the payload.
+/// A decoded command of a user-defined type. Borrows the payload.
 struct Call {
-  std::size_t command = 0;  // its place in the type
+  std::size_t command = 0;  // index in the type's command list
   std::string_view fields;
-  u32 needs = 1;  // the version of the type
+  u32 needs = 1;  // the minimum type version
 };
-/// Nothing if `payload` is no command, or if `type` has none of this number. Any bytes are allowed.
+/// Decodes untrusted bytes. Returns nullopt if they are malformed or name an unknown command.
 std::optional<Call> read_call(const AnyType& type, Bytes payload);
 
-/// The words that a client types for it: "add 5". Long ones are cut.
+/// Formats a command as a client would type it, such as "add 5". Truncates long arguments.
 std::string phrase(const AnyType& type, const Call& call);
 
-/// If a user's code ends the program or never returns, this tells at which command.
+/// Tracks the executing command, so that a crash or a hang in user code can be attributed to it.
 struct Running {
-  const Call* call = nullptr;  // null: no command runs
-  u64 begun = 0;               // how many commands have begun
-  u64 index = 0;               // of its entry; 0: it only reads
-  u32 upgrades_to = 0;         // Instead of a command, upgrade() runs for this version.
+  const Call* call = nullptr;  // null if no command is executing
+  u64 begun = 0;               // the number of commands started so far
+  u64 index = 0;               // the command's log index; 0 for a read
+  u32 upgrades_to = 0;         // the target version while upgrade() runs, otherwise 0
 };
 
-/// Runs a command on `machine` and appends the reply. False if `call` has not the right fields.
-/// `running` may be null. For a command of a later version, apply() returns false, and read()
-/// answers with an error.
+/// Executes a command on `machine` and appends the reply. Returns false if its fields do not
+/// decode. If it needs a newer type version, apply() returns false and read() replies with an
+/// error. `running` may be null.
 bool apply(Versioned& machine, const Call& call, const Context& context,
            std::vector<std::byte>& reply, Running* running);
 bool read(const Versioned& machine, const Call& call, std::vector<std::byte>& reply,
           Running* running);
 
-/// Why `type` cannot be served, as a sentence: a command has the name of one of the server's, say.
+/// Returns an error message if `type` is unusable, for example if a command name is reserved.
 std::optional<std::string> invalid(const AnyType& type);
 
-/// `type` and `running` must outlive it. Nodes that share a `running` must share a thread.
-/// REQUIRES: !invalid(type).
+/// `type` and `running` must outlive the service. Nodes that share a `running` must run on one
+/// thread. REQUIRES: `type` passes `invalid()` without an error.
 std::unique_ptr<kv::Service> make_service(const AnyType& type, Running* running = nullptr);
 
 }  // namespace snowflk::typed

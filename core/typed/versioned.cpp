@@ -8,11 +8,11 @@
 namespace snowflk::typed {
 namespace {
 
-/// A saved state begins with this text, which is no shape, and a Head. One without them has
-/// version 1.
+/// A saved state begins with this marker, which no schema can equal, and a `Head`. A state without
+/// the marker has type version 1.
 constexpr std::string_view kHeadMark = "#";
-/// The version, the index and the time of the last command, and upgraded_at(). Version 0 is the
-/// state at the start, and nothing follows.
+/// The type version, the last command's index and timestamp, and upgraded_at(). Version 0 denotes
+/// the initial state, and nothing follows it.
 using Head = std::tuple<u32, u64, i64, u64>;
 
 }  // namespace
@@ -28,7 +28,7 @@ bool Versioned::apply(std::size_t command, std::string_view fields, Context cont
 machine::Loaded Versioned::switch_to(const machine::TypeSwitch& wanted, const Context& context) {
   if (wanted.version <= version()) return {};
   if (!program_.has(wanted.version)) {
-    return std::unexpected{"it begins " + program_.lacks(wanted.version)};
+    return std::unexpected{"it switches to " + program_.lacks(wanted.version)};
   }
   if (!wanted.anew && !program_.has(version())) {
     return std::unexpected{"it upgrades the state of " + program_.lacks(version())};

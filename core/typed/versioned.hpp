@@ -1,23 +1,23 @@
-// The state of a user's type in the version that the log has begun.
+// The state of a user-defined type, together with its current version. Log entries upgrade it.
 //
-// Every log begins in version 1. A program without that version holds an empty state instead. It
-// can only go on with an entry that makes the state anew, which such a program appends when it
-// leads.
+// Every log starts at type version 1. A binary that no longer includes version 1 holds a
+// placeholder state, and can apply no command until a `begin_type` entry creates a fresh state.
+// Such a binary appends that entry when it becomes leader.
 //
-// From minor 5 on, a snapshot holds this, encoded as snowflk/codec.hpp says. Earlier ones hold only
-// the fields of the state, in their order.
+// Since protocol version 5, snapshots use the layout below, encoded as in snowflk/codec.hpp. Older
+// snapshots hold only the state's fields, in declaration order.
 //
 //   "#" text           if it is missing, so are the next four, and the version is 1
-//   version u32        of the type; 0: the state at the start, and no shape and no fields follow
-//   index u64          these two: of the last command or switch
-//   time_ms i64
+//   version u32        the type version; 0 for the initial state, which ends after `upgraded`
+//   index u64          the log index of the last command or upgrade
+//   time_ms i64        its timestamp
 //   upgraded u64       the entry at which the state was last upgraded; 0: none
 //   shape text         a line for each field of the state (core/public/snowflk/shape.hpp)
-//   whole bool         minor 5 has begun
+//   whole bool         the cluster has reached protocol version 5
 //   bytes u64          the size of the state when it was last measured
 //   since u64          bytes of commands since then
-//   refusals list      {size u64, until_ms i64} for each command: its last refusal past the bound
-//   fields             those of each struct in the order of their names
+//   refusals list      {size u64, until_ms i64} for each command: its cached OOM rejection
+//   fields             the state, with each struct's fields sorted by name
 #pragma once
 
 #include <string>
@@ -27,12 +27,11 @@
 
 namespace snowflk::typed {
 
-/// A copyable value.
 class Versioned {
  public:
   explicit Versioned(const Program& program) : program_(program), state_(program.type(1)) {}
 
-  /// As those of machine::Machine.
+  /// See the corresponding methods of machine::Machine.
   void set_bound(u64 bytes) { state_.set_bound(bytes); }
   void begin_version(u16 version) { state_.begin_version(version); }
   [[nodiscard]] u32 version() const { return last_.version; }
@@ -45,7 +44,7 @@ class Versioned {
   void save_by_place(std::string& out) const { state_.save_by_place(out); }
   [[nodiscard]] machine::Loaded load_by_place(std::string_view saved);
 
-  /// As those of AnyMachine. REQUIRES: the program has version().
+  /// See the corresponding methods of AnyMachine. REQUIRES: this binary supports version().
   bool apply(std::size_t command, std::string_view fields, Context context, Answer& answer);
   bool read(std::size_t command, std::string_view fields, Answer& answer) const {
     return state().read_at(command, fields, last_, answer);
@@ -57,7 +56,8 @@ class Versioned {
  private:
   Program program_;
   Bounded state_;
-  /// Of the last command or switch. Index and time stay 0 until snapshots can hold them.
+  /// The context of the last command or upgrade, which is passed to reads. Its index and time stay
+  /// 0 until the cluster's snapshot format can store them.
   Context last_;
   u64 upgraded_at_ = 0;
 };
