@@ -1,5 +1,8 @@
-// A state machine of any type, without its type: what snowflk's library needs of it.
-// replicated.hpp makes one from a struct.
+// Type-erased interfaces to a user-defined state machine. They let the library be compiled once for
+// all types. replicated.hpp implements them for a plain struct, so users rarely need to.
+//
+// Throughout, `command` is an index into the type's `Commands` list, `fields` is a command's binary
+// encoding (codec.hpp), and `words` are its arguments as text (text.hpp).
 #pragma once
 
 #include <chrono>
@@ -17,11 +20,11 @@ namespace snowflk {
 
 class Random;
 
-/// What a command may know besides its fields and the state. It is the same on all replicas.
+/// Metadata of the log entry being applied. It is identical on all replicas.
 struct Context {
-  std::uint64_t index = 0;                                     // the entry's place in the log
-  std::chrono::sys_time<std::chrono::milliseconds> time = {};  // the log's: it never goes back
-  std::uint32_t version = 1;  // of the type: the one that the cluster uses at this entry
+  std::uint64_t index = 0;                                     // the entry's log index
+  std::chrono::sys_time<std::chrono::milliseconds> time = {};  // entry timestamp; never decreases
+  std::uint32_t version = 1;  // the type version that the cluster uses at this entry
 
   static Context at(std::uint64_t index, std::int64_t milliseconds_since_1970) {
     const std::chrono::milliseconds since{milliseconds_since_1970};
@@ -29,14 +32,17 @@ struct Context {
   }
 };
 
-/// Which versions of a type a struct stands for: `static constexpr snowflk::Version version{2};`
+/// The range of type versions that a struct implements. Declare it as `static constexpr
+/// snowflk::Version version{2};`
 struct Version {
   std::uint32_t number = 1;
-  /// The first one. 0: the one after those of the struct's `previous`, or else `number`.
+  /// The first version of the range. 0 means the version after those of the struct's `previous`, or
+  /// `number` if it has no `previous`.
   std::uint32_t since = 0;
 };
 
-/// Where a command puts its answer: one call, or list() and then a call for each element.
+/// Receives a command's reply: one call, or list() followed by one call per element. done() is
+/// Redis's OK, and nothing() is nil.
 class Answer {
  public:
   Answer() = default;
@@ -52,33 +58,35 @@ class Answer {
 };
 
 namespace detail {
-/// Its address stands for the type.
+/// The address of this variable identifies a type without RTTI.
 template <class State>
 inline constexpr char kTagOf = 0;
 }  // namespace detail
 
-/// The state of one replica.
+/// The state of one replica. Not thread-safe.
 class AnyMachine {
  public:
   AnyMachine() = default;
   AnyMachine& operator=(const AnyMachine&) = delete;
   virtual ~AnyMachine() = default;
   [[nodiscard]] virtual std::unique_ptr<AnyMachine> clone() const = 0;
-  /// Carries out the command with this number. False if `fields` are not its fields; then nothing
-  /// has changed.
+  /// Applies a command. Returns false, and changes nothing, if `fields` does not decode. An error
+  /// of the command itself goes to `answer`.
   virtual bool apply(std::size_t command, std::string_view fields, const Context& context,
                      Answer& answer) = 0;
+  /// Executes a read-only command. Returns false if `fields` does not decode.
   virtual bool read(std::size_t command, std::string_view fields, Answer& answer) const = 0;
-  /// The same with the Context of the last command that was applied.
+  /// Like read(), but also passes the `Context` of the last applied command.
   virtual bool read_at(std::size_t command, std::string_view fields, const Context& /*context*/,
                        Answer& answer) const {
     return read(command, fields, answer);
   }
-  /// Appends the state as bytes. Equal states have equal bytes.
+  /// Appends the serialized state to `out`. Equal states serialize to the same bytes.
   virtual void save(std::string& out) const = 0;
+  /// Restores the output of save(). Returns false if `saved` is malformed.
   [[nodiscard]] virtual bool load(std::string_view saved) = 0;
-  /// The same for snapshots, in bytes that stay the same when fields change places. Only a type of
-  /// the same shape() can read them.
+  /// Like save() and load(), but with fields ordered by name, so that reordering them keeps
+  /// snapshots valid. Only a type with the same shape() can read the result.
   virtual void save_by_name(std::string& out) const { save(out); }
   [[nodiscard]] virtual bool load_by_name(std::string_view saved) { return load(saved); }
   /// How many bytes save() appends.
@@ -87,16 +95,16 @@ class AnyMachine {
     save(saved);
     return saved.size();
   }
-  /// Appends the fields of the state: names and values, in turn.
+  /// Appends the state's fields as text, alternating names and values.
   virtual void show(std::vector<std::string>& out) const = 0;
-  /// The records of a type that keeps them in the log (StoredAs); null: it keeps none.
+  /// The simulator's model of the key-value pairs of a disk-backed type (`StoredAs`), or null.
   [[nodiscard]] virtual const std::map<std::string, std::string>* records() const {
     return nullptr;
   }
-  /// Calls the `void check() const` of the type, if it has one. Returns the text of what that
-  /// throws.
+  /// Runs the type's invariant check, `void check() const`, if it has one. Returns the exception
+  /// message if the check fails.
   [[nodiscard]] virtual std::optional<std::string> broken_rule() const { return std::nullopt; }
-  /// The state itself; null if it is no `State`.
+  /// Returns the underlying state, or null if its type is not `State`.
   template <class State>
   [[nodiscard]] const State* as() const {
     return static_cast<const State*>(state_if(&detail::kTagOf<State>));
@@ -107,75 +115,79 @@ class AnyMachine {
   [[nodiscard]] virtual const void* state_if(const char* /*tag*/) const { return nullptr; }
 };
 
-/// What a command does with the records of the log, for types whose state need not fit in memory
-/// (snowflk/map.hpp). A replica then keeps no other state.
+/// The storage operation that a command of a disk-backed type (snowflk/map.hpp) performs. Such a
+/// type keeps its values in the log, and has no other state.
 enum class StoredAs : std::uint8_t {
-  nothing,  // it is an ordinary command: AnyMachine::apply() or read() carries it out
+  nothing,  // an ordinary command, executed by AnyMachine::apply() or read()
   put,      // sets a key
   get,      // returns the value of a key
   erase,    // deletes a key, and returns how many it deleted
-  exists,   // returns how many keys there are of this one
-  size,     // returns how many keys there are
+  exists,   // returns 1 if the key exists, otherwise 0
+  size,     // returns the number of keys
 };
 
+/// The schema of a field.
 struct FieldShape {
   std::string name;
-  std::string kind;  // "whole number of 64 bits", "Point"
-  std::string full;  // with the fields of structs: "Point{x=whole number of 32 bits}"
+  std::string kind;  // type description, such as "text" or "Point"
+  std::string full;  // like `kind`, with structs expanded: "Point{label=text}"
 };
 
+/// The schema of a command.
 struct CommandShape {
   std::string name;  // lower case
-  std::string help;  // a sentence
+  std::string help;  // a one-sentence description
   bool reads = false;
   std::vector<FieldShape> fields;
   StoredAs stored = StoredAs::nothing;
-  bool begins_span = false;  // It counts a span from Context::time, such as a lease.
+  bool begins_span = false;  // starts a timeout, such as a lease, measured from Context::time
 };
 
-/// A type of state machines. Lives as long as the program.
+/// The schema and factory of a state machine type. Immutable, so threads may share it. Must live as
+/// long as the program.
 class AnyType {
  public:
   AnyType() = default;
   AnyType(const AnyType&) = delete;
   AnyType& operator=(const AnyType&) = delete;
   virtual ~AnyType() = default;
-  /// "Counter"
+  /// The name of the type, such as "Counter".
   [[nodiscard]] virtual std::string_view name() const = 0;
   [[nodiscard]] virtual const std::vector<CommandShape>& commands() const = 0;
   /// The fields of the state.
   [[nodiscard]] virtual const std::vector<FieldShape>& fields() const = 0;
-  /// The same in all detail, whatever their places are (shape.hpp).
+  /// The full schema of the state, independent of field order (shape.hpp).
   [[nodiscard]] virtual std::string_view shape() const { return {}; }
+  /// Creates a machine in its initial state.
   [[nodiscard]] virtual std::unique_ptr<AnyMachine> make() const = 0;
 
-  /// The versions that it stands for; `since` is not 0.
+  /// The range of versions that this type implements. `since` is never 0 here.
   [[nodiscard]] virtual Version version() const { return {.number = 1, .since = 1}; }
-  /// The type of the versions before those; null: the program lacks them.
+  /// The type that implements the preceding version, or null if this program has none.
   [[nodiscard]] virtual const AnyType* previous() const { return nullptr; }
-  /// Makes a state from one of previous(). Null if that fails; then `error` says why.
+  /// Converts a state of previous() to this type. On failure, returns null and sets `error`.
   [[nodiscard]] virtual std::unique_ptr<AnyMachine> upgrade(const AnyMachine& /*older*/,
                                                             std::string& /*error*/) const {
     return nullptr;
   }
 
-  /// Appends the fields that `words` name, one word each. Returns the number of words that fit: if
-  /// it is not that of all, the next one does not. REQUIRES: as many words as fields.
+  /// Parses one word per field and appends the encoded command to `fields`. Returns words.size() on
+  /// success, or else the index of the first invalid word. REQUIRES: as many words as fields.
   virtual std::size_t encode(std::size_t command, std::span<const std::string_view> words,
                              std::string& fields) const = 0;
-  /// How many bytes at the start of `fields` are the key of a record. 0: it is no such command.
+  /// For a disk-backed type, the length of the key at the start of `fields`. Otherwise 0.
   [[nodiscard]] virtual std::size_t key_bytes(std::size_t /*command*/,
                                               std::string_view /*fields*/) const {
     return 0;
   }
-  /// Answers with the value of a record. False if these are not its bytes.
+  /// Decodes a stored value and writes it to `answer`. Returns false if it does not decode.
   virtual bool answer_value(std::string_view /*value*/, Answer& /*answer*/) const { return false; }
-  /// Appends the words for `fields`. False if they are not the command's.
+  /// The inverse of encode(); `words` should be empty. Returns false if `fields` does not decode.
   virtual bool words_of(std::size_t command, std::string_view fields,
                         std::vector<std::string>& words) const = 0;
-  /// Appends random words for a command.
+  /// Appends randomly generated arguments for a command.
   virtual void draw(std::size_t command, Random& random, std::vector<std::string>& words) const = 0;
-  /// The same, for a client that sees the state of `seen`.
+  /// Like draw(), but the generator may inspect the state `seen`.
   virtual void draw_for(const AnyMachine& /*seen*/, std::size_t command, Random& random,
                         std::vector<std::string>& words) const {
     draw(command, random, words);
@@ -184,7 +196,7 @@ class AnyType {
   [[nodiscard]] virtual bool has_check() const { return false; }
 };
 
-/// Runs the whole `snowflk` command for this type: serve, demo, sim ... Returns the exit code.
+/// Runs the `snowflk` command line (serve, demo, sim ...) for this type. Returns the exit code.
 int run_program(const AnyType& type, int argc, char** argv);
 
 }  // namespace snowflk

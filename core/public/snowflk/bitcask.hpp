@@ -1,16 +1,20 @@
-// The storage engine alone, inside your program: keys and values in one directory.
+// An embedded key-value store: snowflk's storage engine, without a server or a cluster.
 //
 //   snowflk::Bitcask store{"data"};
 //   store.put("name", "value");
 //   store.sync();  // durable from here on
 //   std::optional<std::string> value = store.get("name");
 //
-// It is the engine of a node without its cluster: each value is written once, in the log; an index
-// in memory says where (24 bytes a key, besides the key); files that are mostly dead are merged.
-// Both happen within your calls, in small pieces. Short-lived threads only wait for the disk.
+// Values are appended to a log, and an in-memory index (24 bytes per key, plus the key) locates
+// them. Files that hold mostly dead records are merged. Merges and index snapshots run
+// incrementally within your calls; short-lived helper threads only wait for the disk.
 //
-// A directory has one writer or any number of readers at a time. One thread can use a Bitcask.
-// A program links snowflk::bitcask, which needs no other library.
+// Thread safety: a Bitcask must be used by one thread at a time, even for reads. A directory can be
+// opened by one writer or by any number of readers.
+//
+// Errors are thrown as BitcaskError. After a failed disk write or sync, reopen the store.
+//
+// Link with snowflk::bitcask, which has no dependencies.
 #pragma once
 
 #include <cstdint>
@@ -24,7 +28,8 @@
 
 namespace snowflk {
 
-/// The directory cannot be used, the disk has failed or is full, or a change is too large.
+/// The directory is unusable, the disk has failed or is full, a value is corrupt, a size limit is
+/// exceeded, or the store is read-only.
 struct BitcaskError : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
@@ -32,17 +37,17 @@ struct BitcaskError : std::runtime_error {
 class Bitcask {
  public:
   struct Options {
-    /// The size of the log's files: a multiple of 4096, from 64 KiB to 1 GiB. The store also keeps
-    /// so many bytes free for a full disk, and at least 1 MiB.
+    /// The size of a log segment: a multiple of 4096, from 64 KiB to 1 GiB. The store also reserves
+    /// this much space (at least 1 MiB) for recovering from a full disk.
     std::uint64_t segment_bytes = 64U << 20;
-    /// The store must exist, and no byte of it is changed. Calls that would change it throw.
+    /// Opens an existing store without modifying any file. Calls that write throw.
     bool read_only = false;
   };
 
-  /// Puts and erases for write(). It copies keys and values. The last change of each key counts.
+  /// An atomic batch for write(). Copies its keys and values. The last change to a key wins.
   class Batch {
    public:
-    /// write() refuses a batch with more bytes().
+    /// write() throws if bytes() exceeds this limit.
     static constexpr std::uint64_t kBytesMax = 4'000'000;
     static constexpr std::uint64_t kChangeBytes = 24;
 
@@ -50,48 +55,52 @@ class Bitcask {
     void erase(std::string_view key) { change(key, std::nullopt); }
     void clear() { changes_.clear(); }
     [[nodiscard]] bool empty() const { return changes_.empty(); }
-    /// Each key counts with its own bytes, those of its value, and kChangeBytes.
+    /// The total size of the keys and values, plus kChangeBytes per key.
     [[nodiscard]] std::uint64_t bytes() const { return empty() ? 0 : bytes_; }
 
    private:
     friend class Bitcask;
     void change(std::string_view key, std::optional<std::string> value);
 
-    std::map<std::string, std::optional<std::string>> changes_;  // no value: the key is erased
+    std::map<std::string, std::optional<std::string>> changes_;  // nullopt erases the key
     std::uint64_t bytes_ = 0;
   };
 
-  /// Opens the store in `directory`, and makes it if it is missing. After a crash, all that was
-  /// synced is there.
+  /// Opens the store in `directory`, creating it if necessary. After a crash, recovers everything
+  /// that was synced. Throws if the directory is in use or cannot be recovered.
   explicit Bitcask(const std::string& directory);
   Bitcask(const std::string& directory, const Options& options);
-  /// Syncs, and completes a snapshot that is under way. Call sync() first to learn of errors.
+  /// Syncs and finishes any snapshot in progress. Ignores errors: call sync() first to see them.
   ~Bitcask();
   Bitcask(const Bitcask&) = delete;
   Bitcask& operator=(const Bitcask&) = delete;
   Bitcask(Bitcask&&) noexcept;
   Bitcask& operator=(Bitcask&&) noexcept;
 
-  /// Nothing if there is no such key. Sees all puts and erases before it, durable or not.
+  /// Returns the value, or nullopt if the key is absent. Sees all earlier writes, even unsynced
+  /// ones. Throws if the value is corrupt.
   [[nodiscard]] std::optional<std::string> get(std::string_view key);
-  /// `key`: at most 64 KiB. `value`: at most 1 MiB. Puts are gathered, and written together.
+  /// Sets `key` (at most 64 KiB) to `value` (at most 1 MiB); throws if either is too large. The
+  /// write is buffered, and may be lost in a crash until sync() returns.
   void put(std::string_view key, std::string_view value);
+  /// Deletes `key` if it exists. A crash may undo the deletion until sync() returns.
   void erase(std::string_view key);
-  /// Returns once all puts and erases are durable. The puts since the last sync() or erase() become
-  /// durable together, if they are at most 16,384 and take less than 1 MiB. fold(), size() and
-  /// merge() sync too. If it throws for a full disk, some of the puts were dropped: repeat them.
+  /// Blocks until all puts and erases are durable. The puts since the last sync() or erase() are
+  /// atomic if there are at most 16,384 and they total less than 1 MiB. fold(), size() and merge()
+  /// also sync. If this throws because the disk is full, some puts were dropped and must be
+  /// repeated.
   void sync();
-  /// Syncs, then makes all changes of `batch`, and returns once they are durable. After a crash or
-  /// an error the store has all of them or none.
+  /// Syncs, then applies `batch` and blocks until it is durable. The batch is atomic, even after a
+  /// crash or an error.
   void write(const Batch& batch);
 
-  /// Calls `visit` for each key, in no order. `visit` must not change the store. If values are
-  /// damaged, it visits all others and then throws.
+  /// Calls `visit` for each key, in unspecified order. `visit` must not modify the store. If some
+  /// values are corrupt, visits all the others and then throws.
   void fold(const std::function<void(std::string_view key, std::string_view value)>& visit);
-  /// How many keys there are.
+  /// Syncs, and returns the number of keys.
   [[nodiscard]] std::uint64_t size();
-  /// Gives back the space of everything that was overwritten or erased. It is not needed: files
-  /// that are mostly dead are merged anyway.
+  /// Reclaims the space of all overwritten and erased values. Optional: files that hold mostly dead
+  /// records are merged automatically.
   void merge();
 
  private:

@@ -1,10 +1,12 @@
-// A client for a cluster that replicates a type of yours.
+// A client for a cluster that replicates a user-defined type.
 //
 //   snowflk::Client<Counter> counter{{"127.0.0.1:7001", "127.0.0.1:7002", "127.0.0.1:7003"}};
 //   std::int64_t total = counter(Add{5});
 //
-// It asks one node at a time, and another if that one is silent or refuses. A write runs at most
-// once: it is sent again only in a session, which gives the first reply. For one thread.
+// The client talks to one node at a time, and fails over if that node times out or is unavailable.
+// A write executes at most once: it is retried only within a session, which deduplicates it.
+//
+// Not thread-safe: use one client per thread.
 #pragma once
 
 #include <chrono>
@@ -18,16 +20,16 @@
 
 namespace snowflk {
 
-/// The command was answered with an error: apply() has thrown, the cluster has another type, or
-/// the credentials are refused.
+/// The cluster replied with an error: apply() threw, the cluster replicates a different type, or
+/// the credentials were rejected.
 struct CommandError : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
-/// Nothing has happened, and no node could answer in time.
+/// No node could serve the request in time. The command had no effect, so a retry is safe.
 struct Unavailable : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
-/// The answer is lost: the command may have been carried out, or may be later.
+/// No reply arrived. The command may have been executed, or may still execute later.
 struct OutcomeUnknown : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
@@ -36,13 +38,13 @@ struct OutcomeUnknown : std::runtime_error {
 struct Credentials {
   std::string user = "default";
   std::string password{};  // empty: the client does not log in
-  bool tls = false;        // Each of the files turns it on too.
-  std::string tls_ca{};    // empty: it trusts the authorities of the machine
-  std::string tls_cert{};  // These two are for `tls_clients: mutual`.
+  bool tls = false;        // implied if any of the files below is set
+  std::string tls_ca{};    // CA certificate file; if empty, the system's CAs are trusted
+  std::string tls_cert{};  // client certificate file, for `tls_clients: mutual`
   std::string tls_key{};
 };
 
-/// An answer as it came over the wire.
+/// A reply before conversion to the command's result type. `nothing` is nil, and `done` is OK.
 struct Received {
   enum class Kind : std::uint8_t { nothing, done, number, text, list };
   Kind kind = Kind::nothing;
@@ -51,11 +53,11 @@ struct Received {
   std::vector<Received> items;
 };
 
-/// The connections of a client, for any type.
+/// The type-erased implementation of `Client`.
 class AnyClient {
  public:
-  /// `addresses`: HOST:PORT, the nodes' ports for clients. Throws std::invalid_argument for one
-  /// that is none, and for a file of `credentials` that cannot be used.
+  /// `addresses` are the nodes' client addresses, as HOST:PORT. Throws std::invalid_argument if one
+  /// is malformed or a file in `credentials` is unusable.
   AnyClient(const AnyType& type, const std::vector<std::string>& addresses,
             std::chrono::milliseconds patience, const Credentials& credentials = {});
   ~AnyClient();
@@ -64,7 +66,8 @@ class AnyClient {
   AnyClient(AnyClient&&) noexcept;
   AnyClient& operator=(AnyClient&&) noexcept;
 
-  /// Throws one of the errors above.
+  /// Sends the command with index `command` and the arguments `words`, and waits for the reply.
+  /// Throws CommandError, Unavailable or OutcomeUnknown.
   Received call(std::size_t command, const std::vector<std::string>& words);
 
  private:
@@ -111,7 +114,7 @@ bool receive_fields(const Received& from, T& value) {
   return good;
 }
 
-/// Reads what give() in replicated.hpp has answered.
+/// Converts a reply to `T`; the inverse of `give()` in replicated.hpp. False on a type mismatch.
 template <class T>
 bool receive(const Received& from, T& value) {
   if constexpr (Maybe<T>) {
@@ -156,15 +159,15 @@ consteval std::size_t count_of(const Commands<All...>*) {
   return sizeof...(All);
 }
 
-/// How a command of a type is sent, and how its answer is read.
+/// Converts a typed command to request arguments, and the reply to its result type.
 template <class State, class Command>
 struct CallOf {
   static constexpr const typename State::commands* kAll = nullptr;
   static constexpr std::size_t kPlace = place_of<Command>(kAll);
-  static_assert(kPlace < count_of(kAll), "this is no command of the type");
+  static_assert(kPlace < count_of(kAll), "this command is not in the type's list of commands");
 
   using Given = std::remove_cvref_t<typename decltype(result_of<State, Command>())::type>;
-  // A view of text would point into the state of a replica.
+  // A string view would point into a replica's state, so return an owning string.
   using Result =
       std::conditional_t<std::is_convertible_v<Given, std::string_view>, std::string, Given>;
 
@@ -174,7 +177,7 @@ struct CallOf {
   static Result result([[maybe_unused]] const Received& received) {
     if constexpr (!std::is_void_v<Result>) {
       Result value{};
-      if (!receive(received, value)) throw CommandError{"the answer has another type"};
+      if (!receive(received, value)) throw CommandError{"the reply has an unexpected type"};
       return value;
     }
   }
@@ -185,14 +188,15 @@ struct CallOf {
 template <class State>
 class Client {
  public:
-  /// `patience`: how long a call may take.
+  /// `patience` is the timeout of each call, including retries. Throws std::invalid_argument if an
+  /// address is not HOST:PORT or a file in `credentials` is unusable.
   explicit Client(const std::vector<std::string>& addresses,
                   std::chrono::milliseconds patience = std::chrono::seconds{5},
                   const Credentials& credentials = {})
       : client_(type_of<State>(), addresses, patience, credentials) {}
 
-  /// Sends a command and returns what apply() or read() has returned. Throws one of the errors
-  /// above.
+  /// Sends a command, blocks, and returns the result of the type's apply() or read(). Throws
+  /// CommandError, Unavailable or OutcomeUnknown.
   template <class Command>
   auto operator()(const Command& command) {
     using Call = detail::CallOf<State, Command>;

@@ -1,16 +1,18 @@
-// Values as bytes. Equal values have equal bytes, on every machine.
+// Canonical binary serialization: equal values encode to the same bytes on every machine.
 //
 //   number, bool, enum, time   little-endian, in their own size
 //   text, container            u32 count, then the elements; those of hash tables are sorted
 //   optional                   u8 (0 or 1), then the value if there is one
 //   variant                    u8 index, then the value
-//   struct                     its fields in order; u32 size before them if it is part of a value
+//   struct                     its fields in order; a nested struct is prefixed by its u32 size
 //
-// A struct may lack fields at its end: they keep the values that they have. So a type can get
-// another field, and reads what was written before.
+// If the input lacks trailing fields of a struct, they keep their current values. A struct can
+// therefore gain fields at its end and still read old data.
 //
-// Snapshots hold the fields of each struct in the order of their names (FieldOrder::by_name). These
-// bytes stay the same when fields change places.
+// Snapshots order each struct's fields by name (FieldOrder::by_name), so reordering fields does not
+// invalidate them.
+//
+// Decoding accepts untrusted bytes. An Encoder or Decoder must not be shared between threads.
 #pragma once
 
 #include <algorithm>
@@ -24,11 +26,12 @@
 
 namespace snowflk {
 
+/// Whether fields are encoded in declaration order (`by_place`) or sorted by name.
 enum class FieldOrder : std::uint8_t { by_place, by_name };
 
 namespace detail {
 
-/// A set or map whose order of keys may depend on the order of the fields within a key.
+/// A set or map with composite keys, whose sort order may change if their fields are reordered.
 template <class T>
 concept OrderedByParts =
     Unique<T> && !std::is_scalar_v<typename T::key_type> && !Text<typename T::key_type>;
@@ -92,14 +95,14 @@ class Encoder {
   }
   template <class Number>
   void number(Number number) {
-    // 0.0 == -0.0, and equal values have equal bytes. But apply() can tell the two apart, so a
-    // snapshot keeps the sign.
+    // Normalize -0.0, so that equal values encode identically. Snapshots keep the sign, because
+    // apply() can observe it.
     if constexpr (std::is_floating_point_v<Number>) {
       if (number == 0 && order_ == FieldOrder::by_place) number = 0;
     }
     char bytes[sizeof number];
     store(bytes, number);
-    // A long double of x86 has 10 bytes. The rest holds whatever was in memory.
+    // An x86 long double uses 10 bytes. Zero the uninitialized padding.
     if constexpr (std::is_floating_point_v<Number> && std::numeric_limits<Number>::digits == 64) {
       std::fill(bytes + 10, bytes + sizeof number, '\0');
     }
@@ -164,7 +167,7 @@ std::size_t added_size(const T& value) {
 
 }  // namespace detail
 
-/// The size of encode(value). It copies nothing.
+/// The size of encode(value), computed without encoding.
 template <HasFields T>
 std::size_t size_of_fields(const T& value) {
   std::size_t size = 0;
@@ -172,7 +175,7 @@ std::size_t size_of_fields(const T& value) {
   return size;
 }
 
-/// Takes values off the front of any bytes. Once something does not fit, it takes nothing more.
+/// Decodes values in sequence. After the first error, ok() is false and nothing more is consumed.
 class Decoder {
  public:
   explicit Decoder(std::string_view rest, FieldOrder order = FieldOrder::by_place)
@@ -211,7 +214,7 @@ class Decoder {
       ok_ = ok_ && depth_ < kDepthMax && inner.take_fields(value);
     }
   }
-  /// Takes the fields of a struct, which must be all that is left. Returns whether they were.
+  /// Decodes the fields of a struct. Returns false if they are malformed or bytes are left over.
   template <class T>
   bool take_fields(T& value) {
     static_assert(detail::check_fields<T>());
@@ -224,7 +227,7 @@ class Decoder {
   [[nodiscard]] std::string_view rest() const { return rest_; }
 
  private:
-  static constexpr int kDepthMax = 100;  // of structs in structs
+  static constexpr int kDepthMax = 100;  // nesting limit for structs
 
   std::string_view bytes(std::size_t size) {
     ok_ = ok_ && size <= rest_.size();
@@ -266,7 +269,7 @@ class Decoder {
         take(element);
         detail::add_element(value, std::move(element));
       }
-      ok_ = ok_ && value.size() == count;  // Else a key came twice.
+      ok_ = ok_ && value.size() == count;  // Reject duplicate keys.
     } else {
       for (auto& element : value) take(element);
     }
@@ -278,15 +281,15 @@ class Decoder {
   bool ok_ = true;
 };
 
-/// The fields of a struct, as bytes.
+/// Serializes the fields of a struct.
 template <HasFields T>
 std::string encode(const T& value) {
   std::string out;
   Encoder{out}.add_fields(value);
   return out;
 }
-/// Reads what encode() has written, or any other bytes. False if they are no such fields; `value`
-/// may then have changed.
+/// The inverse of encode(). Returns false if `bytes` is malformed, in which case `value` may be
+/// partly overwritten.
 template <HasFields T>
 [[nodiscard]] bool decode(std::string_view bytes, T& value) {
   return Decoder{bytes}.take_fields(value);

@@ -1,10 +1,10 @@
-// Stops a compiler that cannot compile snowflk's headers with one sentence, not with many errors.
+// Rejects unsupported compilers with one clear message instead of many template errors.
 //
 // Clang before version 18 cannot take the address of a field as a template argument.
 #pragma once
 
 #if defined(__clang__) ? __clang_major__ < 18 : __GNUC__ < 11
-#ifdef __clang__  // It goes on after an #error, but not after a fatal warning.
+#ifdef __clang__  // Clang continues after #error, but stops at a fatal warning.
 #pragma clang diagnostic fatal "-W#warnings"
 #warning "This compiler is too old: snowflk needs g++ 12, clang 19, or a newer one."
 #endif

@@ -1,10 +1,10 @@
-// The fields of a struct, with their names, without a list that somebody keeps.
+// Compile-time reflection: the names and values of a struct's fields, without macros.
 //
 //   struct Add { std::int64_t by = 0; std::string note; };
 //   snowflk::visit_fields(add, [](std::string_view name, auto& field) { ... });  // "by", "note"
 //
-// A struct without constructors, private members and base classes is taken apart as it is; it has
-// at most 24 fields. A class with private members lists them itself:
+// This works automatically for aggregates with no base class and at most 24 fields. A class with
+// constructors or private members must list its fields:
 //
 //   class Account {
 //    public:
@@ -39,7 +39,7 @@ concept ListsFields = requires { std::tuple_size<decltype(T::fields())>::value; 
 
 namespace detail {
 
-/// The text between the last `before` and the end of a name, as compilers print template arguments.
+/// Returns the last identifier in `text`, which is a __PRETTY_FUNCTION__ string.
 consteval std::string_view last_name(std::string_view text) {
   std::size_t end = text.size();
   const auto is_letter = [](char c) {
@@ -51,14 +51,14 @@ consteval std::string_view last_name(std::string_view text) {
   return text.substr(begin, end - begin);
 }
 
-/// How many fields an aggregate has: as many as it can be initialised with.
-template <class T>  // NOLINTNEXTLINE(readability-function-size): a line for each number.
+/// Counts an aggregate's fields by finding the longest initializer list that it accepts.
+template <class T>  // NOLINTNEXTLINE(readability-function-size): one branch per field count.
 consteval std::size_t count_fields() {
   static_assert(
       !requires {
         T{{}, {}, {}, {}, {}, {}, {}, {}, {}, {}, {}, {}, {},
           {}, {}, {}, {}, {}, {}, {}, {}, {}, {}, {}, {}};
-      }, "snowflk takes structs apart that have at most 24 fields: put some into a struct");
+      }, "snowflk supports structs with at most 24 fields: move some into a nested struct");
   if constexpr (requires {
                   T{{}, {}, {}, {}, {}, {}, {}, {}, {}, {}, {}, {},
                     {}, {}, {}, {}, {}, {}, {}, {}, {}, {}, {}, {}};
@@ -235,7 +235,7 @@ template <class T>
 struct Shell {
   T value;
 };
-// Only the addresses of its members are used, so it is never defined.
+// A placeholder object that is never defined, because only its members' addresses are used.
 #ifdef __clang__
 #pragma clang diagnostic push
 #pragma clang diagnostic ignored "-Wundefined-var-template"
@@ -253,7 +253,8 @@ consteval auto address_of_field() {
 #pragma clang diagnostic pop
 #endif
 
-// These return a plain pointer: for a class, g++ would append its full name to the text.
+// These return const char*: with a class return type, g++ would append that type's name to
+// __PRETTY_FUNCTION__.
 template <auto value>
 consteval const char* pretty_value() {
   return __PRETTY_FUNCTION__;
@@ -266,18 +267,19 @@ consteval const char* pretty_type() {
 }  // namespace detail
 
 namespace detail {
-/// Converts to the base classes of `T` alone.
+/// Implicitly converts to any base class of `T`, and to nothing else.
 template <class T>
 struct AnyBaseOf {
   template <class Base>
     requires(std::is_base_of_v<Base, T> && !std::is_same_v<Base, T>)
   operator Base() const;  // NOLINT(google-explicit-constructor)
 };
-/// The first value of an aggregate is that of its first base class.
+/// Detects a base class: if an aggregate has one, the first initializer initializes it.
 template <class T>
 concept HasBase = requires { T{AnyBaseOf<T>{}}; };
 }  // namespace detail
 
+/// An aggregate whose fields can be reflected with structured bindings.
 template <class T>
 concept TakenApart = std::is_aggregate_v<T> && !std::is_array_v<T> && !ListsFields<T> &&
                      !requires { std::tuple_size<T>::value; } && !detail::HasBase<T>;
@@ -319,7 +321,7 @@ consteval auto type_of_field() {
 template <HasFields T, std::size_t at>
 using FieldType = typename decltype(detail::type_of_field<T, at>())::type;
 
-/// Calls visit(name, field) for each field, in the order of the struct.
+/// Calls visit(name, field) for each field, in declaration order.
 template <class T, class Visit>
   requires HasFields<std::remove_const_t<T>>
 constexpr void visit_fields(T& value, Visit&& visit) {
@@ -350,7 +352,7 @@ constexpr auto places_by_name(std::index_sequence<at...>) {
   });
   return places;
 }
-/// The places of the fields, in the order of their names.
+/// The field indexes, sorted by field name.
 template <class T>
 inline constexpr auto kPlacesByName =
     places_by_name<T>(std::make_index_sequence<field_count<T>()>{});
@@ -379,7 +381,7 @@ template <class T>
 consteval std::string_view type_name() {
   std::string_view text = detail::pretty_type<T>();
   text.remove_prefix(text.find("T = ") + 4);
-  std::size_t begin = 0;  // of the last part that is in no angle brackets
+  std::size_t begin = 0;  // start of the last name component outside angle brackets
   int depth = 0;
   for (std::size_t at = 0; at < text.size(); ++at) {
     const char c = text[at];
@@ -392,7 +394,7 @@ consteval std::string_view type_name() {
   return text.substr(0, text.find('<'));
 }
 
-/// The name of an enumerator; empty if `value` is none.
+/// The name of an enumerator, or empty if no enumerator has this value.
 template <auto value>
 consteval std::string_view enumerator_name() {
   const std::string_view text = detail::last_name(detail::pretty_value<value>());

@@ -1,5 +1,5 @@
-// The kinds of values that snowflk can store, send, show and draw: numbers, bool, enums,
-// std::string, durations and points in time, std::optional, std::variant, pairs, tuples, arrays,
+// Concepts for the types that snowflk can serialize, print and randomly generate: numbers, bool,
+// enums, std::string, durations, time points, std::optional, std::variant, pairs, tuples, arrays,
 // containers, and structs of these (fields.hpp).
 #pragma once
 
@@ -18,21 +18,25 @@
 
 namespace snowflk {
 
+/// An integer type other than bool.
 template <class T>
 concept Whole = std::is_integral_v<T> && !std::is_same_v<T, bool>;
 template <class T>
 concept Text = std::is_same_v<T, std::string>;
+/// A std::chrono::duration.
 template <class T>
 concept Span = requires {
   typename T::rep;
   typename T::period;
   requires std::is_same_v<T, std::chrono::duration<typename T::rep, typename T::period>>;
 };
+/// A time point of std::chrono::system_clock.
 template <class T>
 concept Moment = requires {
   typename T::clock;
   requires std::is_same_v<typename T::clock, std::chrono::system_clock>;
 };
+/// A type like std::optional.
 template <class T>
 concept Maybe = requires(T t) {
   t.has_value();
@@ -45,8 +49,10 @@ inline constexpr bool kIsVariant = false;
 template <class... Ts>
 inline constexpr bool kIsVariant<std::variant<Ts...>> = true;
 }  // namespace detail
+/// A std::variant.
 template <class T>
 concept OneOf = detail::kIsVariant<T>;
+/// A container or std::array, other than std::string.
 template <class T>
 concept Row = !Text<T> && requires(const T& t) {
   typename T::value_type;
@@ -54,18 +60,21 @@ concept Row = !Text<T> && requires(const T& t) {
   t.end();
   t.size();
 };
+/// A container whose size can change.
 template <class T>
 concept Growing = Row<T> && requires(T t) { t.clear(); };
+/// A map.
 template <class T>
 concept Keyed = Growing<T> && requires { typename T::mapped_type; };
 template <class T>
 concept KeyedByText = Keyed<T> && requires { requires Text<typename T::key_type>; };
-/// Equal contents may come in another order.
+/// An unordered container: equal contents may be iterated in different orders.
 template <class T>
 concept Hashed = Growing<T> && requires { typename T::hasher; };
-/// A set or a table in which no key comes twice.
+/// A set or map with unique keys.
 template <class T>
 concept Unique = Growing<T> && requires { typename T::insert_return_type; };
+/// A pair or a tuple.
 template <class T>
 concept Several = !Row<T> && requires { std::tuple_size<T>::value; };
 
@@ -79,11 +88,11 @@ template <class First, class Second>
 struct Loose<std::pair<const First, Second>> {
   using type = std::pair<First, Second>;
 };
-/// An element of a container that can be assigned to.
+/// A container's element type, with const removed from the key of a map.
 template <Row T>
 using Element = typename Loose<typename T::value_type>::type;
 
-/// Adds an element to a container, at its end if it has one.
+/// Adds an element with push_back() if the container has it, otherwise with insert().
 template <Growing T>
 void add_element(T& row, Element<T>&& element) {
   if constexpr (requires { row.push_back(std::move(element)); }) {
@@ -105,7 +114,7 @@ consteval bool are_described(std::index_sequence<at...>) {
   return (is_described<std::remove_const_t<std::tuple_element_t<at, T>>>() && ...);
 }
 
-/// Looks into containers, but not into structs: each field is looked at where it is used.
+/// Whether `T` is supported. Recurses into containers; struct fields are checked when encoded.
 template <class T>
 consteval bool is_described() {
   if constexpr (std::is_arithmetic_v<T> || std::is_enum_v<T> || Text<T> || Span<T> || Moment<T>) {
@@ -135,7 +144,7 @@ consteval auto name_of_field() {
   return copy;
 }
 
-/// Shows up in the compiler's message, with the struct, the field and its type.
+/// The template arguments make the compiler's error name the struct, the field and its type.
 template <class Struct, auto field, class Type>
 consteval bool field_has_a_known_type() {
   static_assert(is_described<Type>(),

@@ -1,5 +1,4 @@
-// A replicated table. Its values stay in the log and need not fit in memory; its keys are in
-// memory.
+// A replicated, disk-backed map. Keys are held in memory; values stay in the log.
 //
 //   struct Profile { std::string mail; int age = 0; };
 //   int main(int argc, char** argv) {
@@ -16,10 +15,11 @@
 
 namespace snowflk {
 
-// Users write constants of a command in lower case.
+// The public API spells a command's constants (`help`, `stored`) in lower case.
 // NOLINTBEGIN(readability-identifier-naming)
 
-/// Commands: put, get, del, exists, size. A key takes at most 64 KiB, a value 1 MiB.
+/// Pass this type to main(), Client or Node. Its apply() and read() are never defined; they only
+/// declare the result types. An encoded key may take 64 KiB, and key and value together 1 MiB.
 template <class Key, class Value>
 struct Map {
   struct Put {
@@ -68,7 +68,7 @@ void show_kinds(std::vector<FieldShape>& shapes, std::string name) {
   }
 }
 
-/// How many words a value takes: one for each field of a struct.
+/// The number of command arguments that a value takes: one per field for a struct, otherwise one.
 template <class T>
 constexpr std::size_t words_of_value() {
   if constexpr (HasFields<T>) {
@@ -78,7 +78,7 @@ constexpr std::size_t words_of_value() {
   }
 }
 
-/// Reads a value from the first words. Returns how many fit.
+/// Parses a value from the leading arguments. Returns how many were parsed successfully.
 template <class T>
 std::size_t read_value(std::span<const std::string_view> words, T& value) {
   if constexpr (HasFields<T>) {
@@ -214,7 +214,7 @@ class MapType final : public AnyType {
     }
     return decoder.ok() && decoder.rest().empty();
   }
-  /// The words that a client sends for a command.
+  /// Converts a command to the text arguments that a client sends.
   template <class Given>
   static std::vector<std::string> words_for(const Given& given) {
     std::vector<std::string> words;

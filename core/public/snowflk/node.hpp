@@ -1,11 +1,12 @@
-// A node of a cluster inside your process.
+// Runs a cluster member inside your process.
 //
 //   snowflk::Node<Counter> node{{.cluster_id = 1, .node_id = 1, .peers = {{1, "10.0.0.1:7101"}},
 //                                .data_dir = "data", .bootstrap = true}};
 //   std::int64_t total = node.submit(Add{5}).get();
 //
-// It runs on a thread of its own, and all callbacks run on a second one. Any thread may call it,
-// and so may a callback. docs/build-on/NODE.md has the details.
+// Thread safety: the node runs on its own thread, and all callbacks run on a second one. Its
+// methods may be called from any thread and from callbacks, but not from the type's apply() or
+// read(). See docs/build-on/NODE.md.
 #pragma once
 
 #include <chrono>
@@ -25,47 +26,48 @@
 
 namespace snowflk {
 
-/// The first members are keys of a server (docs/run/SERVER.md). They win over `settings`, and these
-/// over `file`. A zero or an empty member is not given.
+/// The fields up to `listen_clients` are server settings (docs/run/SERVER.md). They override
+/// `settings`, which overrides `file`. Zero or empty means unset.
 struct NodeConfig {
   std::uint64_t cluster_id = 0;
   std::uint32_t node_id = 0;
-  std::map<std::uint32_t, std::string> peers{};  // the first members: {{1, "10.0.0.1:7101"}, ...}
+  std::map<std::uint32_t, std::string> peers{};  // initial members: {{1, "10.0.0.1:7101"}, ...}
   std::string data_dir{};
-  std::string join{};            // a member's address for clients, for a newcomer
-  std::string listen_peers{};    // not given: the node's own address in `peers`
-  std::string listen_clients{};  // not given: the node has no port for clients
+  std::string join{};            // to join an existing cluster: a member's client address
+  std::string listen_peers{};    // defaults to this node's address in `peers`
+  std::string listen_clients{};  // if unset, the node accepts no client connections
 
-  std::map<std::string, std::string> settings{};  // any key: {{"segment_size", "4MiB"}}
+  std::map<std::string, std::string> settings{};  // any setting: {{"segment_size", "4MiB"}}
   std::string file{};                             // a YAML file, as for `serve --config`
-  bool bootstrap = false;                         // as `serve --bootstrap`
+  bool bootstrap = false;                         // create a new cluster, as `serve --bootstrap`
   bool trust_state = false;                       // as `serve --trust-state`
 
-  /// How long a call may take, and how long it may wait for room before that.
+  /// The timeout of a call. At `pending_max`, a call may first block this long for a free slot.
   std::chrono::milliseconds patience = std::chrono::seconds{5};
-  /// How many submits are in the cluster at a time, 1 to 512. With 1 they keep their order.
+  /// The maximum number of submits in flight, 1 to 512. With 1, submits are applied in order.
   std::size_t sessions = 256;
-  /// How many calls the node holds. A call counts until it has ended and its callback has begun.
+  /// The maximum number of pending calls. A call counts until it completes and its callback starts.
   std::size_t pending_max = 1024;
-  /// If callbacks with so many bytes wait, the node skips entries and lines of the log.
+  /// The size limit of the callback queue. Beyond it, on_applied events and log messages are
+  /// dropped.
   std::size_t backlog_bytes_max = std::size_t{64} << 20U;
-  /// A callback that gets the lines of the log. Null: the node logs nothing.
+  /// Receives diagnostic log messages. If null, the node logs nothing.
   std::function<void(std::string_view level, std::string_view line)> log{};
 
-  /// While it lives, local_cluster() gives the ports of this node to nobody else.
+  /// Set by local_cluster(). Keeps this node's ports reserved for as long as it lives.
   std::shared_ptr<const void> reserved_ports{};
 };
 
-/// For tests: the nodes 1 to `count` of a new cluster, on free ports of the loopback, with small
-/// files in folders below `directory`. Throws as the constructor of a Node does.
+/// For tests: configures nodes 1 to `count` of a new cluster, with free loopback ports, small
+/// files, and data directories under `directory`. Throws the same errors as Node's constructor.
 std::vector<NodeConfig> local_cluster(std::size_t count, const std::string& directory);
-/// The same for a node that asks `member` how to join its cluster.
+/// Like local_cluster(), for one node that will join the cluster of `member`.
 NodeConfig local_newcomer(const NodeConfig& member, const std::string& data_dir);
 
-/// Who leads, as far as a node knows.
+/// The current leader, as far as a node knows. It may be stale, so do not use it as a lock.
 struct Leadership {
-  std::uint32_t leader = 0;  // 0: it knows none
-  std::uint64_t term = 0;    // of that leader
+  std::uint32_t leader = 0;  // 0 if unknown
+  std::uint64_t term = 0;    // the leader's term
   bool is_self = false;
   friend bool operator==(const Leadership&, const Leadership&) = default;
 };
@@ -73,25 +75,26 @@ struct Leadership {
 struct NodeStatus {
   struct Member {
     std::uint32_t id = 0;
-    std::string address{};  // for peers; empty: it is not known
+    std::string address{};  // peer address; empty if unknown
     bool votes = false;
   };
   std::uint32_t id = 0;
-  std::string state{};  // booting, waiting, running, refusing, removed or stopped
+  // booting, waiting (for admission), running, refusing (damaged data), removed or stopped
+  std::string state{};
   Leadership leadership{};
   std::uint64_t commit_index = 0;
   std::uint64_t applied_index = 0;
   std::vector<Member> members{};
-  std::string problem{};         // why the node does not serve, or has failed; empty: it has none
-  std::string callback_error{};  // what a callback has thrown last
-  // Of a type with versions (docs/build-on/VERSIONS.md):
-  std::uint32_t type_version = 1;  // the one in use; `problem` says why it is not the newest
+  std::string problem{};         // why the node is not serving or has failed; empty if healthy
+  std::string callback_error{};  // the message of the last exception thrown by a callback
+  // For versioned types (docs/build-on/VERSIONS.md):
+  std::uint32_t type_version = 1;  // version in use; if not the newest, `problem` says why
   bool needs_older_type = false;   // The older versions cannot be removed from the program yet.
 };
 
 namespace detail {
 
-/// A call that a node holds. It ends once, on the node's thread.
+/// A pending call. It is completed exactly once, on the node's thread.
 class PendingCall {
  public:
   PendingCall() = default;
@@ -101,11 +104,11 @@ class PendingCall {
   virtual void answer(const Received& received) = 0;
   virtual void fail(std::exception_ptr error) = 0;
   [[nodiscard]] virtual bool has_callback() const { return false; }
-  /// After the end, on the thread of the callbacks.
+  /// Runs the user's callback on the callback thread, after the call has completed.
   virtual void call_back() {}
 };
 
-/// A command that a node has applied, for any type.
+/// The type-erased form of `Node::Entry`.
 struct AnyEntry {
   Context context;
   std::size_t command = 0;
@@ -123,39 +126,43 @@ struct AnyCallbacks {
 
 }  // namespace detail
 
-/// What the nodes of all types can do.
+/// The part of `Node` that does not depend on the replicated type.
 class AnyNode {
  public:
   AnyNode(const AnyNode&) = delete;
   AnyNode& operator=(const AnyNode&) = delete;
 
+  /// Returns a copy of the node's current status.
   [[nodiscard]] NodeStatus status() const;
-  /// Reads the users and the certificates again, as SIGHUP does for `serve`. Throws
-  /// std::runtime_error if a file is wrong. Its old contents then stay in use.
+  /// Reloads the users file and the TLS certificates, as SIGHUP does for `serve`. Throws
+  /// std::runtime_error if a file is invalid, and keeps using its previous contents.
   void reload();
 
-  // These wait for the end, as `snowflk member` does, and can be repeated. They throw CommandError
-  // if the change is refused, and one of the other errors if nothing moves for `timeout`.
+  // The membership calls below block until the change completes, and are safe to retry. They throw
+  // CommandError if the change is rejected, and Unavailable or OutcomeUnknown if there is no
+  // progress for `timeout`.
   static constexpr std::chrono::seconds kChangeTimeout{30};
-  /// Makes a newcomer a learner, and waits until it has caught up.
+  /// Adds a joining node as a learner, and waits until it has caught up.
   void add_learner(std::uint32_t id, std::chrono::milliseconds timeout = kChangeTimeout);
-  /// Makes a learner a voter.
+  /// Promotes a learner to voter.
   void promote(std::uint32_t id, std::chrono::milliseconds timeout = kChangeTimeout);
-  /// Does both.
+  /// Equivalent to add_learner() followed by promote().
   void add_member(std::uint32_t id, std::chrono::milliseconds timeout = kChangeTimeout);
+  /// Removes a voter or a learner from the cluster.
   void remove_member(std::uint32_t id, std::chrono::milliseconds timeout = kChangeTimeout);
-  /// Lets the voter `id` lead; 0: any other than the present leader.
+  /// Transfers leadership to voter `id`, or to any other voter if `id` is 0.
   void transfer(std::uint32_t id = 0, std::chrono::milliseconds timeout = kChangeTimeout);
 
-  /// A leader hands over first. Then every call has ended, and the directory and the ports are
-  /// free. All callbacks have run as well, unless one of them has called this.
+  /// Stops the node; a leader first transfers leadership. On return, all calls have completed and
+  /// the data directory and ports are released. All callbacks have run too, unless stop() was
+  /// called from one.
   void stop();
 
  protected:
   AnyNode(const AnyType& type, const NodeConfig& config, detail::AnyCallbacks callbacks);
   ~AnyNode();
 
-  /// If it throws, the node has not taken the call.
+  /// Queues a call. If this throws, the call was not accepted.
   void call(std::size_t command, const std::vector<std::string>& words,
             std::shared_ptr<detail::PendingCall> pending);
 
@@ -202,7 +209,7 @@ template <class... Command>
 struct OneOf<Commands<Command...>> {
   using type = std::variant<Command...>;
 
-  /// REQUIRES: the node has applied such a command, so its fields decode.
+  /// Decodes the command with index `place`. REQUIRES: it was applied, so `fields` is valid.
   static type decoded(std::size_t place, std::string_view fields) {
     type command;
     [&]<std::size_t... at>(std::index_sequence<at...>) {
@@ -221,14 +228,15 @@ class Node : public AnyNode {
   template <class Command>
   using Result = typename detail::CallOf<T, Command>::Result;
 
-  /// A command that this node has applied, from any node or client.
+  /// A command that this node has applied, wherever it was submitted.
   struct Entry {
     Context context;
     typename detail::OneOf<typename T::commands>::type command;  // a std::variant
     std::string error;  // empty, unless the command was answered with an error
     Received answer;
 
-    /// What apply() has returned. Throws CommandError if there is an error.
+    /// The result of apply(). Throws CommandError if the command failed, and
+    /// std::bad_variant_access if the entry is not a `Command`.
     template <class Command>
     [[nodiscard]] Result<Command> result() const {
       static_cast<void>(std::get<Command>(command));
@@ -237,38 +245,43 @@ class Node : public AnyNode {
     }
   };
 
-  /// Each may be null. They run one at a time, in the order of the events, and can begin before the
-  /// constructor has returned.
+  /// All callbacks are optional. They run one at a time in event order, possibly before the
+  /// constructor returns. Exceptions from them are caught and logged.
   struct Callbacks {
+    /// Called when this node's view of the leader changes.
     std::function<void(const Leadership&)> on_leader{};
+    /// Called for each applied command in log order, including those replayed after a restart.
     std::function<void(const Entry&)> on_applied{};
-    /// on_applied misses entries up to this index: they came in a snapshot, or it was too slow.
+    /// Called when on_applied missed entries up to `index`, because they were loaded from a
+    /// snapshot or the callback queue overflowed.
     std::function<void(std::uint64_t index)> on_skipped{};
-    /// The node has stopped by itself, for example because its disk has failed.
+    /// Called when a fatal error, such as a disk failure, has stopped the node.
     std::function<void(const std::string& reason)> on_failure{};
   };
 
-  /// Returns when the node has read its directory. Throws std::invalid_argument for a wrong
-  /// configuration, and std::runtime_error if the directory, a port or the cluster refuses it.
+  /// Starts the node and waits for recovery to finish. Throws std::invalid_argument for an invalid
+  /// configuration, and std::runtime_error if the data directory or a port is unusable or the
+  /// cluster rejects the node.
   explicit Node(const NodeConfig& config, Callbacks callbacks = {})
       : AnyNode(type_of<T>(), config, untyped(std::move(callbacks))) {}
 
-  /// The command is applied at most once, and once if the future has a result. Else the future has
-  /// one of the errors of client.hpp.
+  /// Submits a write. It is applied at most once, and exactly once if the future yields a result.
+  /// Otherwise the future throws CommandError, Unavailable or OutcomeUnknown (client.hpp).
   template <class Command>
   std::future<Result<Command>> submit(const Command& command) {
     static_assert(detail::Applies<T, Command>, "this command changes nothing: use read()");
     return with_future(command);
   }
-  /// The answer reflects every submit that has ended before, at any node.
+  /// Performs a linearizable read: it reflects every submit that completed earlier, on any node.
+  /// Errors are delivered through the future, as for submit().
   template <class Command>
   std::future<Result<Command>> read(const Command& command) {
     static_assert(!detail::Applies<T, Command>, "this command changes the state: use submit()");
     return with_future(command);
   }
 
-  // The callback gets the future when it is ready. If the node does not take the call, these two
-  // throw the error, and the callback does not run.
+  // Callback versions of submit() and read(). The callback receives a ready future. If the node
+  // does not accept the call, they throw and the callback never runs.
   template <class Command, class Callback>
   void submit(const Command& command, Callback callback) {
     static_assert(detail::Applies<T, Command>, "this command changes nothing: use read()");

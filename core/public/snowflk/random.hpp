@@ -1,4 +1,4 @@
-// Random values of any type, for the simulator's clients. Equal seeds give equal values.
+// A seeded generator of test values for simulated clients. Deterministic, and not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -22,10 +22,11 @@ class Random {
   }
   /// A number below `bound`. REQUIRES: bound > 0.
   std::uint64_t below(std::uint64_t bound) { return next() % bound; }
+  /// Returns true with probability 1 / `times`. REQUIRES: times > 0.
   bool one_in(std::uint64_t times) { return below(times) == 0; }
 
-  /// Replaces `value` by another. Small numbers and a few short texts come most often, so that
-  /// clients meet at the same keys; the ends of a type's range come, too.
+  /// Overwrites `value` with a random one. Favors small numbers and a few short strings, so that
+  /// clients contend for the same keys. Occasionally produces boundary values.
   template <class T>
   void draw(T& value) {
     if constexpr (std::is_enum_v<T>) {
@@ -121,7 +122,7 @@ class Random {
   }
 
   std::uint64_t state_;
-  int depth_ = 0;  // of structs in structs
+  int depth_ = 0;  // struct nesting depth
 };
 
 }  // namespace snowflk

@@ -1,4 +1,4 @@
-// Replicates a type of yours.
+// Turns a plain struct into a replicated state machine.
 //
 //   struct Add { std::int32_t by = 0; };  // a command: its fields are its arguments
 //   struct Get {};
@@ -10,19 +10,20 @@
 //   };
 //   int main(int argc, char** argv) { return snowflk::main<Counter>(argc, argv); }
 //
-// The program is a whole `snowflk` for the type. docs/build-on/YOUR_TYPE.md shows what it can do.
+// The resulting program has all `snowflk` subcommands. See docs/build-on/YOUR_TYPE.md.
 //
-// All replicas apply the same commands in the same order and must end in the same state. So apply()
-// decides by the command, the state and the Context (any_machine.hpp) alone: not by clocks, random
-// numbers, addresses or the order in a hash table. `apply(command, context)` gets the log's time.
+// apply() must be deterministic, so that all replicas reach the same state. It may depend only on
+// the command, the state and the Context (any_machine.hpp), never on clocks, random numbers,
+// addresses or hash table order. Use `apply(command, context)` to get the entry's timestamp. A node
+// calls apply() and read() from one thread, so the state needs no locks.
 //
-// A command that throws a std::exception is answered with its text. What apply() has changed before
-// stays changed, on all replicas alike: so check first, and then change.
+// If a command throws a std::exception, its message becomes the error reply. Changes made before
+// the throw are not rolled back on any replica, so validate first and modify afterwards.
 //
-// A type may state its rules in `void check() const`, which throws if one is broken. The simulator
-// calls it after each entry; a server never does (docs/build-on/TESTING.md).
+// A type may assert its invariants in `void check() const`, which throws on a violation. The
+// simulator calls it after each entry; a server never does (docs/build-on/TESTING.md).
 //
-// A type that changes gets a `version`, its `previous` struct and an `upgrade()`
+// To change a deployed type, give it a `version`, a `previous` struct and an `upgrade()`
 // (docs/build-on/VERSIONS.md).
 #pragma once
 
@@ -41,7 +42,7 @@
 
 namespace snowflk {
 
-/// The commands of a type. Logs hold their places: add new ones at the end, and remove none.
+/// The commands of a type. The log identifies them by position, so only append to this list.
 template <class... Command>
 struct Commands {};
 
@@ -64,7 +65,7 @@ template <class State, class Command>
 concept Reads = ReadsInContext<State, Command> ||
                 requires(const State& state, const Command& command) { state.read(command); };
 
-// Any other member of this name is the type's own business.
+// Matches only a static `Version` constant, so a type may have an unrelated member `version`.
 template <class State>
 concept HasVersion = requires {
   { &State::version } -> std::same_as<const Version*>;
@@ -93,7 +94,7 @@ constexpr Version version_of() {
   }
 }
 
-// Only `void check() const` is meant. Any other member may have the same name.
+// Matches only `void check() const`, so a type may have an unrelated member `check`.
 template <class State>
 concept Checks = requires(void (&takes)(void (State::*)() const)) { takes(&State::check); };
 template <class Command, class State>
@@ -101,7 +102,7 @@ concept DrawsFor = requires(Random& random, const State& state) {
   { Command::draw(random, state) } -> std::convertible_to<Command>;
 };
 
-/// Nothing if `call` returns.
+/// Runs `call`. Returns the message of the exception that it throws, or nullopt.
 template <class Call>
 std::optional<std::string> text_thrown_by(const Call& call) {
   try {
@@ -114,11 +115,11 @@ std::optional<std::string> text_thrown_by(const Call& call) {
   } catch (const char* text) {
     return text;
   } catch (...) {
-    return exception_translator()().value_or("it throws something that is no std::exception");
+    return exception_translator()().value_or("it throws something that is not a std::exception");
   }
 }
 
-/// An answer to a client.
+/// Writes a command's result as a reply.
 template <class T>
 void give(Answer& answer, const T& value) {
   const auto item = [&](const auto& one) {
@@ -151,7 +152,7 @@ void give(Answer& answer, const T& value) {
   }
 }
 
-/// Runs `call` and gives its result, or the text of what it throws.
+/// Runs `call` and replies with its result, or with the message of the exception that it throws.
 template <class Call>
 void answer_with(Answer& answer, const Call& call) {
   try {
@@ -162,7 +163,7 @@ void answer_with(Answer& answer, const Call& call) {
       give(answer, call());
     }
   } catch (const std::bad_alloc&) {
-    throw;  // Other replicas may have memory: this one must not go on.
+    throw;  // Not deterministic: other replicas may succeed, so this one must stop.
   } catch (const std::exception& error) {
     answer.error(error.what());
   }
@@ -180,7 +181,7 @@ std::vector<FieldShape> shapes_of_fields() {
   return shapes;
 }
 
-// A field may have the same name: only a static member is meant.
+// These match only static members, so a command may have fields with the same names.
 template <class Command>
 concept HasName = requires {
   { &Command::command_name } -> std::convertible_to<const std::string_view*>;
@@ -194,8 +195,8 @@ concept HasSpan = requires {
   { &Command::begins_span } -> std::convertible_to<const bool*>;
 };
 
-/// The name of a command as clients type it: that of its struct in lower case, or its constant
-/// `command_name`.
+/// The name that clients use: `Command::command_name` if defined, otherwise the struct's name in
+/// lower case.
 template <class Command>
 std::string command_name() {
   if constexpr (HasName<Command>) {
@@ -222,7 +223,7 @@ CommandShape shape_of() {
   return shape;
 }
 
-// A type may have no apply(), or no read(): here that matters only if it is called.
+// These wrappers defer member lookup, so that a type without any apply() or read() compiles.
 template <class State, class... Given>
 decltype(auto) apply_to(State& state, const Given&... given) {
   return state.apply(given...);
@@ -413,7 +414,7 @@ class StructType<State, Commands<Command...>> final : public AnyType {
     });
   }
 
-  /// The words that a client sends for a command.
+  /// Converts a command to the text arguments that a client sends.
   template <class Given>
   static std::vector<std::string> words_for(const Given& given) {
     std::vector<std::string> words;
@@ -422,7 +423,7 @@ class StructType<State, Commands<Command...>> final : public AnyType {
   }
 
  private:
-  /// Calls use() with an empty command of this number.
+  /// Calls use() with a default-constructed command of index `number`.
   template <class Use>
   static void with(std::size_t number, const Use& use) {
     [&]<std::size_t... at>(std::index_sequence<at...>) {
@@ -435,7 +436,7 @@ class StructType<State, Commands<Command...>> final : public AnyType {
   std::string shape_ = shape_of_state<State>();
 };
 
-/// How a type is replicated: as a struct in memory, unless there is another way (map.hpp).
+/// Selects the `AnyType` implementation: an in-memory struct, unless specialized (map.hpp).
 template <class State>
 struct TypeFor {
   using type = StructType<State, typename State::commands>;
@@ -443,14 +444,14 @@ struct TypeFor {
 
 }  // namespace detail
 
-/// The type as snowflk's library sees it.
+/// Returns the type-erased description of `State`. Thread-safe.
 template <class State>
 const AnyType& type_of() {
   static const typename detail::TypeFor<State>::type kType;
   return kType;
 }
 
-/// The whole program for a type. Returns the exit code.
+/// Runs the `snowflk` command line (serve, demo, sim ...) for `State`. Returns the exit code.
 template <class State>
 int main(int argc, char** argv) {
   return run_program(type_of<State>(), argc, argv);

@@ -1,11 +1,11 @@
-// The shape of a state: all that is needed to read its bytes by name (codec.hpp), as text.
+// A text schema ("shape") of a state, used to check that a snapshot matches the program's type.
 //
 //   held.owner=text
 //   held.since=whole number of 64 bits
 //   held=table from (text) to (Held{owner, since})
 //
-// Each field has a line, also those of inner structs. The text stays the same when fields change
-// places. Snapshots hold it, so its words must never change.
+// There is one line per field, including nested ones, sorted by name so that field order does not
+// matter. Snapshots store this text, so its wording must never change.
 #pragma once
 
 #include <algorithm>
@@ -47,7 +47,7 @@ class ShapeWriter {
     lines_ += path + "=" + its_kind + "\n";
   }
 
-  /// Unlike kind_of(), it differs for any two kinds whose bytes differ in meaning.
+  /// Describes `T`. Unlike kind_of(), it distinguishes any two types with incompatible encodings.
   template <class T>
   std::string kind(const std::string& path) {
     if constexpr (std::is_enum_v<T>) {
@@ -74,7 +74,7 @@ class ShapeWriter {
     } else {
       std::string text{type_name<T>()};
       const std::string_view own = pretty_type<T>();
-      if (std::count(open_.begin(), open_.end(), own) > 0) return text;  // It holds itself.
+      if (std::count(open_.begin(), open_.end(), own) > 0) return text;  // recursive type
       return text + "{" + add_fields<T>(path + ".") + "}";
     }
   }
@@ -113,11 +113,12 @@ class ShapeWriter {
   }
 
   std::string lines_;
-  std::vector<std::string_view> open_;  // the structs around the one that is described
+  std::vector<std::string_view> open_;  // the enclosing structs, to detect recursion
 };
 
 }  // namespace detail
 
+/// Returns the schema of `T`.
 template <HasFields T>
 std::string shape_of_state() {
   detail::ShapeWriter writer;

@@ -1,8 +1,8 @@
-// Values as people type and read them.
+// Converts values to and from text. The functions have no shared state.
 //
-// A field of a command is one word: a number, a text, an enumerator's name. Everything else is
-// written as in JSON: [1,2], {"mail":"a@b"}, null. A table whose keys are no texts, and a variant,
-// are lists of pairs: [[1,"a"]], and [index,value].
+// Each field of a command is one argument ("word"). Numbers, strings and enumerator names are
+// written as they are, and everything else as JSON: [1,2], {"mail":"a@b"}, null. A map with
+// non-string keys is a list of pairs, [[1,"a"]], and a variant is [index,value].
 #pragma once
 
 #include <algorithm>
@@ -17,7 +17,7 @@
 namespace snowflk {
 namespace detail {
 
-// Enumerators from 0 to 63 have names.
+// Calls visit(value, name) for the values 0 to 63, the range in which names are looked up.
 template <class T, class Visit>
 constexpr void for_each_enumerator(Visit&& visit) {
   [&]<std::size_t... number>(std::index_sequence<number...>) {
@@ -134,7 +134,7 @@ class JsonReader {
  public:
   explicit JsonReader(std::string_view rest) : rest_(rest) {}
 
-  /// Whether `value` is all that the text holds.
+  /// Parses `value`. Returns false on an error or on trailing input.
   template <class T>
   bool read_all(T& value) {
     return read(value) && (skip_spaces(), rest_.empty());
@@ -258,7 +258,7 @@ class JsonReader {
     return true;
   }
 
-  /// Fields may come in any order, and be absent; an unknown one is an error.
+  /// Fields may be reordered or omitted. An unknown field is an error.
   template <class T>
   bool read_struct(T& value) {
     if (!takes("{")) return false;
@@ -336,7 +336,7 @@ class JsonReader {
   int depth_ = 0;
 };
 
-/// The structs around the one that is described; null: structs are only named.
+/// The stack of enclosing structs, to detect recursion. If null, structs are not expanded.
 using Structs = std::vector<std::string_view>*;
 
 template <class T>
@@ -351,12 +351,12 @@ std::string alternatives(const std::variant<Ts...>*, Structs around) {
 
 }  // namespace detail
 
-/// What a type holds, in words for people: "whole number", "list of text".
+/// A human-readable description of a type, such as "list of text".
 template <class T>
 std::string kind_of() {
   return detail::kind_text<T>(nullptr);
 }
-/// The same, with the fields of structs: "Point{x=whole number of 32 bits}".
+/// Like kind_of(), but expands structs: "Point{x=whole number of 32 bits}".
 template <class T>
 std::string full_kind_of() {
   std::vector<std::string_view> around;
@@ -424,14 +424,14 @@ std::string detail::kind_text(Structs around) {
 
 // NOLINTEND(readability-function-cognitive-complexity)
 
-/// A value as one word.
+/// Formats a value as one command argument.
 template <class T>
 std::string to_word(const T& value) {
   if constexpr (Text<T>) return value;
   if constexpr (Maybe<T>) {
     std::string word = value ? to_word(*value) : "null";
     if constexpr (Text<typename T::value_type>) {
-      if (value && (word == "null" || word.starts_with('"'))) {  // It would be read otherwise.
+      if (value && (word == "null" || word.starts_with('"'))) {  // Ambiguous unless quoted.
         word.clear();
         detail::append_quoted(word, *value);
       }
@@ -446,7 +446,8 @@ std::string to_word(const T& value) {
   return word;
 }
 
-/// Reads a value from a word. False if the word does not fit; `value` may then have changed.
+/// The inverse of to_word(). Returns false if `word` is invalid, in which case `value` may be
+/// partly overwritten.
 template <class T>
 [[nodiscard]] bool from_word(std::string_view word, T& value) {
   if constexpr (Text<T>) {

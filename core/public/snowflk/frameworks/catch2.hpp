@@ -1,4 +1,4 @@
-// What the adapters for Catch2 2 and 3 share. REQUIRES: Catch2 is included.
+// Code shared by the Catch2 v2 and v3 adapters. REQUIRES: Catch2 is already included.
 #pragma once
 
 #include <vector>
@@ -7,7 +7,8 @@
 
 namespace snowflk::detail {
 
-/// `details`: the expansion, or the message of FAIL or of an exception. `messages`: those of INFO.
+/// Fails the run with a Catch2 assertion. `details` is the expanded expression, or the message of a
+/// FAIL or an exception. `messages` are the active INFO messages.
 [[noreturn]] inline void fail_catch2_run(const Catch::AssertionInfo& info,
                                          const std::string& details,
                                          const std::vector<Catch::MessageInfo>& messages) {
@@ -20,7 +21,7 @@ namespace snowflk::detail {
   fail_run(kCatch2, info.lineInfo.file, static_cast<int>(info.lineInfo.line), text);
 }
 
-/// FAIL_CHECK, at another line.
+/// Like FAIL_CHECK, but attributes the failure to the given file and line.
 inline void report_to_catch2(const char* file, int line, const std::string& message) {
   Catch::AssertionHandler handler{"FAIL_CHECK",
                                   {file, static_cast<std::size_t>(line)},

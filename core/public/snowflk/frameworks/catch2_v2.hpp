@@ -72,7 +72,7 @@ class Catch2Capture final : public Catch::IResultCapture {
     return original_->getLastResult();
   }
 
-  // These only feed the reporter, which belongs to the calling process.
+  // No-ops: these events only feed the reporter, which runs in the parent process.
   void sectionEnded(const Catch::SectionEndInfo&) override {}
   void sectionEndedEarly(const Catch::SectionEndInfo&) override {}
   void emplaceUnscopedMessage(const Catch::MessageBuilder&) override {}

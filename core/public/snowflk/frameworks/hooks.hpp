@@ -29,11 +29,11 @@ bool register_framework(const TestFramework& framework);
 /// Whether Catch2's main file was compiled with CATCH_CONFIG_ENABLE_BENCHMARKING.
 bool catch2_has_benchmarks();
 
-/// Ends the child process, with this failed assertion as the result of its run.
+/// Exits the child process, reporting this failed assertion as the result of its run.
 [[noreturn]] void fail_run(std::string_view framework, const char* file, int line,
                            const std::string& message);
 
-/// Is called in a catch block. Returns the message of the exception, if it knows its type.
+/// Called from a catch block. Returns the current exception's message if it recognizes the type.
 using ExceptionTranslator = std::optional<std::string> (*)();
 
 inline ExceptionTranslator& exception_translator() {
