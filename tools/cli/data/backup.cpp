@@ -1,4 +1,4 @@
-// `snowflk backup` and `snowflk restore`: a copy of a node's data, and a new cluster from it.
+// `snowflk backup` copies a node's data; `snowflk restore` creates a new cluster from the copy.
 #include <fcntl.h>
 #include <sys/file.h>
 
@@ -24,7 +24,7 @@ struct CopyArguments {
   std::string to;
   bool json = false;
   bool restores = false;
-  u64 cluster = 0;  // these three: as in the backup, unless they are given
+  u64 cluster = 0;  // `cluster`, `node` and `members` default to those of the backup
   u32 node = 0;
   std::vector<u32> members;
 };
@@ -57,11 +57,11 @@ std::expected<real::RestoreTarget, std::string> owner_of(const CopyArguments& ar
         fmt::format("node {} is not among the members ({}): see --node-id and --members",
                     owner.identity.node.value, join_ids(owner.members))};
   }
-  // Members that have joined the old cluster would dial the new one, whose log differs.
+  // Require a new cluster id, or old members could connect to the new cluster, whose log differs.
   const bool has_changed = members_have_changed(source);
   if ((owner.members.size() > 1 || has_changed) && owner.identity.cluster == old.identity.cluster) {
     return std::unexpected{fmt::format(
-        "a restored cluster needs another --cluster-id than {}, so that old members cannot join it",
+        "a restored cluster needs a --cluster-id other than {}, so that old members cannot join it",
         old.identity.cluster.value)};
   }
   return owner;
@@ -72,8 +72,8 @@ bool is_in_use(const std::string& directory) {
   return lock.open() && ::flock(lock.get(), LOCK_SH | LOCK_NB) != 0;
 }
 
-/// A directory does not show whether its node is behind the cluster. So this warns unless the node
-/// may be the leader: it runs, and has voted for itself.
+/// A data directory does not reveal whether its node lags behind the cluster. Warns unless the node
+/// may be the leader, meaning that it is running and voted for itself.
 void warn_unless_it_may_lead(const real::CopySource& source, LogIndex last) {
   const NodeId node = source.meta.identity.node;
   if (source.members() == std::vector{node}) return;
@@ -82,7 +82,7 @@ void warn_unless_it_may_lead(const real::CopySource& source, LogIndex last) {
   complain(fmt::format(
       "warning: node {} {}, so it may be behind. The backup ends at entry {}, and lacks later "
       "writes: compare that with raft_commit_index of the leader, or back up the leader",
-      node.value, runs ? "is a follower" : "does not run", last.value));
+      node.value, runs ? "is a follower" : "is not running", last.value));
 }
 
 Exit run(const Target& target, const CopyArguments& arguments) {
@@ -98,7 +98,7 @@ Exit run(const Target& target, const CopyArguments& arguments) {
   if (!made) return refuse(made.error());
   if (made->corrupt_values != 0) {
     complain(fmt::format(
-        "{}: values that are marked as damaged: {}; the command inspect lists their keys",
+        "{}: values that are marked as damaged: {}; the inspect command lists their keys",
         arguments.to, made->corrupt_values));
   }
   if (!owner) warn_unless_it_may_lead(*source, made->last_index);
@@ -108,12 +108,13 @@ Exit run(const Target& target, const CopyArguments& arguments) {
   if (owner) {
     complain(
         "counters are back at their values in the backup. Before clients connect, raise each "
-        "counter of fencing tokens above all tokens that were ever given, such as with INCRBY");
+        "fencing token counter above every token ever issued, for example with INCRBY");
     const std::string numbers = join_ids(owner->members);
     members = arguments.json ? R"(,"members":[)" + numbers + "]" : " members=" + numbers;
     if (arguments.members.empty() && members_have_changed(*source)) {
       complain(
-          fmt::format("the members had changed. In the restored cluster {} are voters, including "
+          fmt::format("the original cluster had membership changes. In the restored cluster {} are "
+                      "voters, including "
                       "any that were learners or were joining or leaving. It starts when all of "
                       "them run; --members chooses others",
                       numbers));
@@ -137,7 +138,8 @@ void finish_copy_command(CLI::App& command, const std::shared_ptr<CopyArguments>
 }  // namespace
 
 void add_backup(CLI::App& root, Action& action) {
-  auto& command = *root.add_subcommand("backup", "Copy a node's data, also while the node runs");
+  auto& command =
+      *root.add_subcommand("backup", "Copy a node's data, even while the node is running");
   const auto arguments = std::make_shared<CopyArguments>();
   command.add_option("DIRECTORY", arguments->from, "A node's data directory")->required();
   finish_copy_command(
@@ -146,26 +148,24 @@ void add_backup(CLI::App& root, Action& action) {
 }
 
 void add_restore(CLI::App& root, Action& action) {
-  auto& command = *root.add_subcommand(
-      "restore", "Make the data directory of a new cluster's node from a backup");
+  auto& command = *root.add_subcommand("restore", "Restore a backup as a node of a new cluster");
   const auto arguments = std::make_shared<CopyArguments>();
   arguments->restores = true;
   const CLI::Range number{1U, UINT32_MAX};
-  command.add_option("BACKUP", arguments->from, "A directory that the command backup has written")
+  command.add_option("BACKUP", arguments->from, "A directory written by the backup command")
       ->required();
-  command.add_option("--cluster-id", arguments->cluster, "The number of the new cluster")
+  command.add_option("--cluster-id", arguments->cluster, "The id of the new cluster")
       ->check(CLI::Range{i64{1}, i64{INT64_MAX}});
-  command.add_option("--node-id", arguments->node, "The number of the node [as in the backup]")
+  command.add_option("--node-id", arguments->node, "The id of the node [as in the backup]")
       ->check(number);
   command
-      .add_option("--members", arguments->members,
-                  "The numbers of all nodes: 1,2,3 [as in the backup]")
+      .add_option("--members", arguments->members, "The ids of all nodes: 1,2,3 [as in the backup]")
       ->delimiter(',')
       ->allow_extra_args(false)
       ->check(number);
   finish_copy_command(
       command, arguments, action,
-      "Restore all nodes from the same backup. For one lost disk, see the command member replace.");
+      "Restore all nodes from the same backup. For one lost disk, use member replace instead.");
 }
 
 }  // namespace snowflk::host::cli

@@ -1,7 +1,7 @@
 // `snowflk inspect DIR`: what a node's data directory holds, and whether the node would start.
 //
-// Uses the node's own recovery and classification, so it prints what a start would decide. It
-// writes nothing. The directory of a running node may change while it is read.
+// Runs the node's own recovery code read-only, so the result matches what a restart would do. If
+// the node is running, its directory may change during the inspection.
 #include <filesystem>
 #include <memory>
 
@@ -31,15 +31,15 @@ Exit exit_of_recovery(RecoveryStep step) {
   return step == RecoveryStep::refused ? Exit::safety : Exit::environment;
 }
 
-/// Says what keeps a node out of its cluster, even if all data are intact.
+/// Warns of conditions that keep the node out of its cluster even if its data is intact.
 void warn_of_membership(real::DataDirectory& directory, const bitcask::Meta& meta) {
   std::error_code error;
   if (std::filesystem::exists(directory.path() + "/" + real::kBackupMark, error)) {
-    return complain("this is a backup: use the command restore to make a data directory from it");
+    return complain("this is a backup: use the restore command to make a data directory from it");
   }
   if (!meta.has_ids || meta.term == Term{}) return;
   if (directory.ids() || directory.failure()) return;
-  complain("no file ids.* is intact: the other members will not recognise this directory");
+  complain("no ids.* file is intact: the other members will not recognise this directory");
 }
 
 Exit run(const Target& target, const InspectArguments& arguments) {
@@ -47,7 +47,7 @@ Exit run(const Target& target, const InspectArguments& arguments) {
   if (!directory) return refuse(directory.error());
   Recovery recovery = directory->recover();
   const bitcask::Manifest& manifest = recovery.manifest();
-  // Recovery may have stopped early. Then only what it has read is judged.
+  // If recovery stopped early, classify only the part of the log that it read.
   const auto judgement =
       recovery.judgement().rot
           ? recovery.judgement()
@@ -74,7 +74,8 @@ void add_inspect(CLI::App& root, Action& action) {
       "inspect", "Show what a data directory holds, and whether its node would start");
   auto arguments = std::make_shared<InspectArguments>();
   command->footer(
-      "Prints each batch of the log and each file of the snapshot, with its class and rule.");
+      "Prints each log batch and snapshot file, with how recovery classifies it and by which "
+      "rule.");
   command->add_option("DIRECTORY", arguments->directory, "A node's data directory")->required();
   command->add_flag("--verify", arguments->verify, "Also read every record of the snapshot");
   command->add_flag("--records", arguments->records,

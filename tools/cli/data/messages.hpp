@@ -15,13 +15,14 @@ inline Exit refuse(const real::AdminError& error) {
   return error.kind == real::AdminError::io ? Exit::environment : Exit::safety;
 }
 
-/// Warns if a comparison with the other members has found that the node's state may be wrong.
+/// Warns if the node has recorded a confirmed or suspected divergence from the other replicas.
 inline void warn_of_state(const std::optional<bitcask::DirectoryIds>& ids) {
   if (!ids || (!ids->differs && ids->doubt == 0)) return;
-  complain(ids->differs ? "warning: the state of this node differs from that of the majority. It "
-                          "holds wrong data, and serves nothing until the leader has rebuilt it"
-                        : "warning: the state of this node is in doubt. It has differed from that "
-                          "of another member, and may hold wrong data");
+  complain(ids->differs
+               ? "warning: the state of this node differs from that of the majority. It "
+                 "holds wrong data, and serves nothing until the leader has rebuilt it"
+               : "warning: the state of this node may have diverged. It differed from that "
+                 "of another member, and may hold wrong data");
 }
 
 }  // namespace snowflk::host::cli

@@ -19,12 +19,12 @@ namespace {
 
 constexpr unsigned kClients = 5;
 constexpr u64 kKeys = 6;
-constexpr Duration kAnswerMax = seconds(8);  // longer than a server waits for an outcome
-constexpr Duration kCalmAtEnd = seconds(3);  // in which the clients go on after the last harm
+constexpr Duration kAnswerMax = seconds(8);  // longer than the server's request timeout
+constexpr Duration kCalmAtEnd = seconds(3);  // clients keep running after the last fault heals
 constexpr std::array<std::string_view, 4> kBreaks{"", "kill", "pause", "cut"};
 constexpr std::array<std::string_view, 4> kMends{"", "restart", "resume", "join"};
 
-/// As RESP2 writes it.
+/// Serializes `value` as RESP2.
 std::string text_of(const wire::RespValue& value) {
   std::vector<std::byte> bytes;
   using Kind = wire::RespValue::Kind;
@@ -63,7 +63,7 @@ void Chaos::begin() {
   breaker_ = std::jthread{[this](const std::stop_token& stop) { break_and_mend(stop); }};
 }
 
-// ---- The harm ---------------------------------------------------------------------------------
+// ---- The nemesis ------------------------------------------------------------------------------
 
 void Chaos::break_and_mend(const std::stop_token& stop) {
   const Instant end = now() + lasts_;
@@ -72,7 +72,7 @@ void Chaos::break_and_mend(const std::stop_token& stop) {
   };
   while (!stop.stop_requested() && now() < end) {
     real::sleep_for(random_.between(milliseconds(100), milliseconds(1500)));
-    // A majority stays, if there is more than one node.
+    // Keep a majority healthy, but allow one fault even in clusters of one or two nodes.
     const std::size_t most = std::max<std::size_t>(1, (harms_.size() - 1) / 2);
     const bool breaks = random_.chance({1, 2});
     if (harmed() == 0 || (breaks && harmed() < most)) {
@@ -141,7 +141,7 @@ void Chaos::ask(const std::stop_token& stop, unsigned client) {
       history_.complete(operation, now(), outcome, is_ok ? text_of(*said) : std::string{});
     }
     if (!said) connection.reset();
-    // The command may still take effect, so the client goes on as a new process of the history.
+    // As in Jepsen, continue under a new process id, because the command may still take effect.
     if (outcome == sim::Outcome::unknown) process += sim::kProcessStep;
   }
 }
@@ -164,7 +164,8 @@ Exit Chaos::finish() {
     if (written) out.line(fmt::format("what clients saw: {}.ndjson (sim check)", name));
   }
   const std::string run = recording_.pack_for_file(
-      "Real nodes met random faults while five clients used them.", repeat, verdict.sentence);
+      "Random faults were injected into real nodes while five clients used them.", repeat,
+      verdict.sentence);
   written = save_file(name + ".html", page_with(run), Backup::always) && written;
   if (written) out.line(fmt::format("to look at it: open {}.html", name));
   const auto unknown = std::ranges::count_if(history_.operations(), [](const sim::Operation& it) {

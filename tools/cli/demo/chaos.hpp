@@ -1,8 +1,9 @@
-// `snowflk demo --chaos`: kills, pauses and cuts off real nodes at random while clients use them,
-// and checks what the clients were told.
+// `snowflk demo --chaos`: a Jepsen-style test. It kills, pauses and partitions real nodes at random
+// under client load, then checks the history for linearizability. It injects no disk or clock
+// faults, and does not check availability.
 //
-// The seed decides what happens to whom, in which order and after which pauses. What the nodes do
-// meanwhile is up to the machine, so the same seed need not fail again.
+// The seed determines the fault schedule, but not how the OS schedules the nodes, so a failure may
+// not reproduce with the same seed.
 #pragma once
 
 #include <mutex>
@@ -20,13 +21,13 @@ namespace snowflk::host::cli {
 
 class Chaos {
  public:
-  /// It harms the nodes that `recording` has now. Both references must outlive it.
+  /// Targets the nodes currently in `recording`. Both references must outlive this object.
   Chaos(u64 seed, Duration lasts, Recording& recording, OrderQueue& orders);
 
-  /// Starts the clients. From now on, the demo gets commands, the last one "quit".
+  /// Starts the clients and the nemesis, which queues demo commands and finally "quit".
   void begin();
-  /// Judges the history, prints the verdict, and writes the page and, after a failure, the history.
-  /// An unfinished run is judged as far as it went.
+  /// Checks the history, even of an interrupted run, and prints the verdict. Writes the HTML report
+  /// and, on a violation, the history.
   Exit finish();
 
  private:
@@ -44,14 +45,14 @@ class Chaos {
   OrderQueue& orders_;
   std::vector<NodeView> nodes_;
   Prng random_;
-  std::vector<Harm> harms_;  // of each of nodes_
-  std::vector<u64> counts_;  // of each kind of harm
-  std::string keys_;         // the beginning of all keys: another run may have left its own
+  std::vector<Harm> harms_;  // the active fault of each node in `nodes_`
+  std::vector<u64> counts_;  // faults injected, by kind
+  std::string keys_;         // random key prefix, to avoid keys left by earlier runs
   Instant begun_;
-  std::mutex mutex_;  // of history_
+  std::mutex mutex_;  // guards `history_`
   sim::History history_;
   std::vector<std::jthread> clients_;
-  std::jthread breaker_;  // the last member: it stops the others
+  std::jthread breaker_;  // declared last, so it is joined before the clients that it stops
 };
 
 }  // namespace snowflk::host::cli

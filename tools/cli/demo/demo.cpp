@@ -1,7 +1,8 @@
-// `snowflk demo`: a real cluster on this machine, to use with redis-cli, to kill and to restart.
+// `snowflk demo`: runs a real local cluster that the user can query with redis-cli and break.
 //
-// Owns the command line, the commands that are typed, and the life of the demo's parts. The nodes
-// are `snowflk serve` processes (real/client/local_cluster.hpp), which end with the demo.
+// This file has the options, the interactive commands and the main loop. The nodes are `snowflk
+// serve` child processes (real/client/local_cluster.hpp) that exit with the demo. Only the main
+// thread controls them: the web page and chaos mode queue commands for it.
 #include <poll.h>
 #include <signal.h>
 #include <stdlib.h>
@@ -35,7 +36,7 @@ using real::LocalNode;
 constexpr int kLeaveMilliseconds = 3000;
 constexpr Duration kLeaderPatience = seconds(15);
 constexpr u16 kFirstNodePort = 7001;
-constexpr u16 kPagePortAbove = 99;  // the first node's
+constexpr u16 kPagePortAbove = 99;  // the web page's port, relative to the first node's
 
 struct DemoOptions {
   unsigned nodes = 3;
@@ -48,11 +49,11 @@ struct DemoOptions {
   std::string lasts = "30s";
 };
 
-/// What a demo runs on. It outlives the demo.
+/// The resources that a `Demo` uses. They outlive it.
 struct DemoGround {
-  std::string program;  // the path of this one
+  std::string program;  // path of this executable
   std::string directory;
-  int signals = -1;  // a signalfd that does not block
+  int signals = -1;  // a non-blocking signalfd
   LocalCluster& cluster;
   Recording& recording;
   OrderQueue& orders;
@@ -61,7 +62,7 @@ struct DemoGround {
 
 Exit lacks(const real::Failure& failure) { return report_error(Exit::environment, failure.text); }
 
-/// The demo from the start of its nodes to the command `quit`.
+/// Starts the nodes and handles commands until `quit`.
 class Demo {
  public:
   Demo(const DemoOptions& options, const DemoGround& ground)
@@ -73,7 +74,7 @@ class Demo {
         actions_(cluster_, ground.recording, witness_, teller_, ground.program, ground.directory),
         page_(ground.recording, witness_, ground.orders) {}
 
-  /// `chaos`: null, or what gives commands too.
+  /// If `chaos` is not null, it is started once the cluster has a leader.
   Exit run(u16 page_port, Chaos* chaos);
 
  private:
@@ -144,7 +145,7 @@ void Demo::on_node(const std::string& word, const std::string& number) {
 
 void Demo::on_load(const std::string& word) {
   if (word != "on" && word != "off") return complain("type 'load on' or 'load off'");
-  if (!witness_.has_keys()) return complain("the load needs a cluster of the key-value store");
+  if (!witness_.has_keys()) return complain("'load' works only with the key-value store");
   witness_.set_load(word == "on");
   teller_.event("load",
                 word == "on" ? "a client writes up to 100 keys a second" : "the load is off");
@@ -177,7 +178,7 @@ void Demo::on_input() {
   char buffer[4096];
   const ssize_t got = ::read(STDIN_FILENO, buffer, sizeof buffer);
   if (got < 0 && errno == EINTR) return;
-  // Standard input has ended. The cluster runs on until a signal comes.
+  // After EOF on standard input, the cluster keeps running until a signal arrives.
   if (got <= 0) input_open_ = false;
   typed_.append(buffer, static_cast<std::size_t>(std::max<ssize_t>(got, 0)));
   for (auto end = typed_.find('\n'); end != std::string::npos; end = typed_.find('\n')) {
@@ -220,7 +221,7 @@ real::Result<real::Fd> open_signals() {
 
 struct Place {
   std::string path;
-  bool made = false;  // by this process, which removes it at the end
+  bool made = false;  // created by this process, which therefore removes it on exit
 };
 
 real::Result<Place> find_place(const std::string& wanted) {
@@ -283,7 +284,8 @@ Exit demo(const Target& target, const DemoOptions& options) {
        .tls = options.tls});
   std::error_code ignored;
   if (!cluster) {
-    if (place->made) std::filesystem::remove(place->path, ignored);  // Only if nothing is in it.
+    // Succeeds only if it is empty.
+    if (place->made) std::filesystem::remove(place->path, ignored);
     return lacks(cluster.error());
   }
   const Exit verdict = run_on({.program = program,
@@ -294,8 +296,8 @@ Exit demo(const Target& target, const DemoOptions& options) {
                                .orders = orders,
                                .target = target},
                               options, *seed, *lasts);
-  // If the demo failed, the logs say why.
-  if (verdict != Exit::pass) complain("its data and logs stay in " + place->path);
+  // After a failure, keep the logs for diagnosis.
+  if (verdict != Exit::pass) complain("the demo's data and logs stay in " + place->path);
   if (!options.keep && verdict == Exit::pass) {
     cluster->remove_files();
     if (place->made) std::filesystem::remove(place->path, ignored);
@@ -307,26 +309,26 @@ Exit demo(const Target& target, const DemoOptions& options) {
 
 void add_demo(CLI::App& root, Action& action) {
   auto& command =
-      *root.add_subcommand("demo", "Start a real cluster on this machine, with a live page");
+      *root.add_subcommand("demo", "Start a real cluster on this machine, with a live web page");
   auto options = std::make_shared<DemoOptions>();
   command.add_option("--nodes", options->nodes, "The number of nodes")
       ->check(CLI::Range(1, 9))
       ->capture_default_str();
   command
       .add_option("--port", options->port,
-                  "The first node's port for clients; the other nodes get those after it [the "
+                  "The first node's client port; the other nodes use the following ports [the "
                   "first free ones from 7001 on]")
       ->check(CLI::Range(1024, 65000));
   command.add_option("--dir", options->directory,
                      "The directory for data and logs [a temporary one]");
-  command.add_flag("--keep", options->keep,
-                   "Keep data and logs, and journals for sim replay; the same --dir starts the "
-                   "cluster with them again");
-  command.add_flag("--tls", options->tls, "Make certificates, and use TLS for clients and peers");
+  command.add_flag(
+      "--keep", options->keep,
+      "Keep data, logs and journals (for sim replay); reuse --dir to restart the same cluster");
+  command.add_flag("--tls", options->tls, "Create certificates, and use TLS for clients and peers");
   auto* chaos = command.add_option(
       "--chaos", options->chaos,
-      "Kill, pause and cut off nodes as this seed decides, and check what the clients saw");
-  command.add_option("--for", options->lasts, "With --chaos: how long the faults go on [30s]")
+      "Kill, pause and partition nodes using this random seed, and check linearizability");
+  command.add_option("--for", options->lasts, "With --chaos: how long to inject faults [30s]")
       ->needs(chaos);
   command.add_flag("--json", options->as_json, "Print JSON objects, one per line, instead of text");
   set_action(command, action, options, demo);

@@ -11,7 +11,7 @@
 namespace snowflk::host::cli {
 namespace {
 
-/// The last byte of the first payload in an intact batch; nothing: it has no payload.
+/// The last byte of the first non-empty payload in an intact batch, or nullopt if there is none.
 std::optional<FlippedByte> payload_byte_of(const bitcask::SegmentScan& scan,
                                            const bitcask::Piece& piece) {
   const bitcask::BatchHeader& header = piece.header;
@@ -28,7 +28,7 @@ std::optional<FlippedByte> payload_byte_of(const bitcask::SegmentScan& scan,
   return std::nullopt;
 }
 
-/// The newest entry that a later batch calls committed and durable.
+/// Picks a byte from the newest intact batch whose first payload is recorded as committed.
 std::optional<FlippedByte> choose_byte(const bitcask::Recovery& recovery) {
   std::optional<FlippedByte> chosen;
   u64 commit = 0;

@@ -1,4 +1,4 @@
-// Damages the log of a node that does not run, as a disk would, so that its repair can be watched.
+// Corrupts one byte in the log of a stopped node, to demonstrate repair from peers.
 #pragma once
 
 #include <string>
@@ -11,11 +11,11 @@ namespace snowflk::host::cli {
 struct FlippedByte {
   bitcask::FileId file;
   u64 offset = 0;
-  u64 index = 0;  // of the entry that it belongs to
+  u64 index = 0;  // log index of the corrupted entry
 };
 
-/// Inverts a byte of the newest command that the log proves to have been durable. Damage to a later
-/// one would look like a write that the crash has torn. A failure changes nothing.
+/// Inverts a byte of a recent entry that the log proves was durable. Corrupting a later one would
+/// look like a torn write. On failure, nothing is changed.
 real::Result<FlippedByte> flip_byte_of_log(const std::string& directory);
 
 }  // namespace snowflk::host::cli

@@ -7,9 +7,9 @@
 namespace snowflk::host::cli {
 namespace {
 
-constexpr Duration kBoxPatience = seconds(6);  // longer than a server waits for an outcome
+constexpr Duration kBoxPatience = seconds(6);  // longer than the server's request timeout
 constexpr Duration kValuePatience = seconds(1);
-/// Under a load a node's state changes all the time. Its reads must not drown the other messages.
+/// Rate-limits polling, which under load would crowd out the other messages on the web page.
 constexpr Duration kValueGap = seconds(1);
 constexpr Duration kValueLook = milliseconds(50);
 constexpr std::size_t kValueBytesShown = 1024;
@@ -74,9 +74,9 @@ KeyBox::Values KeyBox::values() const {
   return values_;
 }
 
-/// Reads the key at one node whenever its answer may have changed.
+/// Rereads the key from node `id` whenever the reply may have changed.
 void KeyBox::keep_reading(const std::stop_token& stop, NodeId id) {
-  NodeView read;  // the node before the last read
+  NodeView read;  // the node's state just before the last read
   u64 read_asks = 0;
   bool answered = false;
   for (Instant next = kLongAgo; !stop.stop_requested(); real::sleep_for(kValueLook)) {
@@ -85,7 +85,7 @@ void KeyBox::keep_reading(const std::stop_token& stop, NodeId id) {
     if (node == nodes.end()) continue;
     std::unique_lock lock{mutex_};
     const bool may_differ = (*node != read || !answered) && real::monotonic_now() >= next;
-    // The next read may take long. Until then, the last value would seem to be the current one.
+    // The next read may block, so drop the old value instead of showing it as current.
     if (answered && (node->cut_off != read.cut_off || node->leader != read.leader)) {
       values_.by_node.erase(id.value);
     }

@@ -1,5 +1,5 @@
-// The box of the live page: SET and GET through any node, and what each node answers for the key
-// that was used last. Any thread may use it.
+// The back end of the web page's key panel. It runs SET and GET through any node, and polls every
+// node for the most recently used key. Thread-safe.
 #pragma once
 
 #include <map>
@@ -16,22 +16,21 @@ class KeyBox {
  public:
   struct Said {
     sim::Outcome outcome = sim::Outcome::pending;
-    std::optional<std::string>
-        text{};                 // the value, "OK" or an error; nothing: there is no such key
-    Instant deadline = kNever;  // of the key
+    std::optional<std::string> text{};  // the value, "OK" or an error; nullopt if the key is absent
+    Instant deadline = kNever;          // when the key expires
   };
   struct Values {
     std::optional<std::string> key;
-    std::map<u32, Said> by_node;  // of those that have been asked
+    std::map<u32, Said> by_node;  // the latest reply from each node polled
   };
 
-  /// Both must outlive it.
+  /// Both arguments must outlive this object.
   KeyBox(Recording& recording, Witness& witness);
   KeyBox(const KeyBox&) = delete;
   KeyBox& operator=(const KeyBox&) = delete;
   ~KeyBox();
 
-  /// SET, or GET if there is no `value`. Waits for the answer.
+  /// Sends SET, or GET if `value` is nullopt, and waits for the reply.
   Said ask(const NodeView& node, const std::string& key, const std::optional<std::string>& value);
   [[nodiscard]] Values values() const;
 
@@ -40,10 +39,11 @@ class KeyBox {
 
   Recording& recording_;
   Witness& witness_;
-  mutable std::mutex mutex_;  // of all below
+  mutable std::mutex mutex_;  // guards all members below
   Values values_;
   u64 asks_ = 0;
-  std::map<u32, std::jthread> readers_;  // by node; the last member: they use the others
+  // One poller per node. Declared last, so the threads are joined before their data is destroyed.
+  std::map<u32, std::jthread> readers_;
 };
 
 }  // namespace snowflk::host::cli

@@ -16,7 +16,7 @@ HttpResponse bad_request(std::string_view sentence) {
   return {.status = 400, .body = fmt::format("{}\n", sentence)};
 }
 
-/// Values are any bytes. What is not UTF-8 is replaced.
+/// Stored values can be binary, so invalid UTF-8 is replaced.
 HttpResponse json_response(const nlohmann::json& object) {
   return {.type = "application/json",
           .body = object.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace)};
@@ -37,7 +37,7 @@ std::optional<std::string> parameter(const HttpRequest& request, const char* nam
 }
 
 HttpResponse page_for_server() {
-  // The page on disk asks the network for nothing. This one asks its own server.
+  // The viewer's Content Security Policy forbids all requests. Allow those to this server.
   constexpr std::string_view kNothing = "default-src 'none';";
   std::string page{viewer_page()};
   page.replace(page.find(kNothing), kNothing.size(), "default-src 'none'; connect-src 'self';");

@@ -1,4 +1,4 @@
-// What the live page of `snowflk demo` can ask for. docs/try/DEMO.md lists the requests.
+// The HTTP handlers for the web page of `snowflk demo`. docs/try/DEMO.md lists the endpoints.
 #pragma once
 
 #include "tools/cli/demo/key_box.hpp"
@@ -9,11 +9,11 @@ namespace snowflk::host::cli {
 
 class LivePage {
  public:
-  /// The references must outlive it.
+  /// The arguments must outlive this object.
   LivePage(Recording& recording, Witness& witness, OrderQueue& orders)
       : recording_(recording), witness_(witness), orders_(orders), box_(recording, witness) {}
 
-  /// For a PageServer, which has checked who asks. Any thread may call it.
+  /// Handles a request that PageServer has already authorized. Thread-safe.
   HttpResponse answer(const HttpRequest& request);
 
  private:

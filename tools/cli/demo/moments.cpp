@@ -14,13 +14,13 @@ namespace {
 constexpr std::array<std::string_view, 8> kMomentKinds{
     "process", "network", "disk", "step", "sends", "request_arrived", "returned", "time passes"};
 
-/// Fills the columns of a page with what each moment changes.
+/// Converts events and state changes to the viewer's columnar format.
 class MomentColumns {
  public:
   MomentColumns(u32 nodes, u64 begins) : data_(nodes), shown_(nodes + 1), begins_(begins) {}
 
   void add(const Moment& moment);
-  /// At the newest event.
+  /// Records a node's state as of the most recently added event.
   void show(u32 node, const NodeState& state);
   std::string pack(std::string_view about);
 
@@ -41,7 +41,7 @@ void MomentColumns::add(const Moment& moment) {
   now_ = event.microseconds;
   event.microseconds -= begins_;
   if (event.peer != 0) {
-    // Frames are sampled where they arrive. On the loopback, that is when they are sent.
+    // Only arrivals are sampled. Loopback latency is negligible, so add a send at the same time.
     data_.add({.microseconds = event.microseconds,
                .node = event.peer,
                .kind = static_cast<u8>(MomentKind::sent),

@@ -1,5 +1,4 @@
-// The newest events of a real cluster, with the states of its nodes, and their form for the
-// page.
+// A bounded history of a real cluster's events and node states, and its export to the viewer.
 #pragma once
 
 #include <deque>
@@ -17,14 +16,14 @@
 
 namespace snowflk::host::cli {
 
-/// The page has room for the nodes with numbers up to this one.
+/// The highest node id that the web page can display.
 inline constexpr u32 kDemoNodesMax = 9;
 
 enum class MomentKind : u8 { process, network, disk, step, sent, requested, returned, clock };
 
-/// What a node has on its disk. It changes seldom, so moments share it.
+/// A summary of a node's disk. It rarely changes, so events share one copy.
 struct Stored {
-  std::vector<TermStart> terms;  // the newest first
+  std::vector<TermStart> terms;  // newest first
   std::vector<bitcask::FileId> files;
   std::optional<bitcask::FileId> damaged{};
   u32 damaged_entry = 0;
@@ -33,16 +32,16 @@ struct Stored {
 
 struct NodeState {
   sim::page::NodeFacts row;
-  u64 election = 0;  // when its timer runs out, in microseconds like events; 0: it does not run
+  u64 election = 0;  // election deadline in microseconds since the demo started; 0 if unset
   bool cut_off = false;
   std::shared_ptr<const Stored> stored = std::make_shared<Stored>();
 };
 
 struct Moment {
   sim::page::Event event;
-  /// By node: those that have changed since the moment before.
+  /// The new state of each node that has changed since the previous event.
   std::vector<std::pair<u32, NodeState>> states{};
-  // Of a client's call:
+  // Set only for a client request or reply.
   u64 call = 0;
   u32 client = 0;
   sim::Outcome outcome = sim::Outcome::pending;
@@ -52,17 +51,17 @@ class Moments {
  public:
   explicit Moments(std::size_t most) : most_(most) {}
 
-  /// Drops the oldest one if there are too many. REQUIRES: its time is not before that of the last.
+  /// Appends an event, evicting the oldest if full. REQUIRES: event times never decrease.
   void add(Moment moment);
-  /// PageData::pack() of the last `count` moments. Times count from the first of them, and `about`
-  /// gets that time as the member `begins`.
+  /// Serializes the last `count` events with PageData::pack(). Times are relative to the first
+  /// event, whose own time is added to the JSON metadata `about` as "begins".
   [[nodiscard]] std::string pack(std::size_t count, std::string_view about) const;
 
  private:
   using States = std::map<u32, NodeState>;  // by node id
 
   std::size_t most_;
-  States past_;  // before the oldest moment
+  States past_;  // node states before the oldest retained event
   std::deque<Moment> moments_;
 };
 

@@ -16,7 +16,7 @@ namespace {
 using real::LocalNode;
 
 constexpr int kKillMilliseconds = 3000;
-/// `member add` refuses a newcomer that has not connected after three seconds.
+/// `member add` fails if the joining node has not connected within three seconds, so retry it.
 constexpr unsigned kAddTriesMax = 3;
 
 }  // namespace
@@ -61,7 +61,7 @@ void NodeActions::act(std::string_view word, LocalNode& node) {
   (this->*action.act)(node);
 }
 
-// ---- Telling ----------------------------------------------------------------------------------
+// ---- Reporting --------------------------------------------------------------------------------
 
 void NodeActions::note(LocalNode& node, Deed deed, const std::string& phrase) {
   recording_.note(node.id, deed, phrase);
@@ -69,7 +69,7 @@ void NodeActions::note(LocalNode& node, Deed deed, const std::string& phrase) {
   if (deed == Deed::ended || deed == Deed::paused || deed == Deed::cut_off) witness_.watch_out();
 }
 
-/// Only the terminal gets `advice`.
+/// Reports an event on the web page and the terminal. `advice` goes only to the terminal.
 void NodeActions::tell(std::string_view event, LocalNode& node, const std::string& phrase,
                        const std::string& advice) {
   recording_.announce(fmt::format("n{} {}.", node.id.value, phrase));
@@ -143,7 +143,7 @@ void NodeActions::look_at_children() {
     const auto end = node.process ? node.process->ended() : std::nullopt;
     if (!end) continue;
     node.process.reset();
-    // If nobody has killed it, its last words say why.
+    // Unless the node was killed, its last log line explains the exit.
     const bool killed = end->signal == SIGKILL || end->signal == SIGTERM;
     const std::string phrase = phrase_end(*end) + (killed ? "" : " (" + last_line(node.log) + ")");
     note(node, Deed::ended, phrase);
@@ -155,9 +155,9 @@ void NodeActions::look_at_children() {
   end(*std::exchange(change_, std::nullopt), *how);
 }
 
-// ---- The members ------------------------------------------------------------------------------
+// ---- Membership -------------------------------------------------------------------------------
 
-/// The leader, or else another voter that runs and reaches the others.
+/// The leader, or else any running voter. Skips partitioned nodes.
 std::optional<NodeView> NodeActions::member_to_ask() const {
   if (const auto leader = recording_.leader(); leader && !leader->cut_off) return leader;
   for (const NodeView& node : recording_.nodes()) {
@@ -168,9 +168,9 @@ std::optional<NodeView> NodeActions::member_to_ask() const {
 
 bool NodeActions::may_change() {
   if (change_) {
-    refuse(fmt::format("'{} {}' is still under way", change_->verb, change_->node.value));
+    refuse(fmt::format("'{} {}' is still in progress", change_->verb, change_->node.value));
   } else if (!member_to_ask()) {
-    refuse("no member runs and reaches the others");
+    refuse("no member is both running and connected to its peers");
   } else {
     return true;
   }
@@ -179,7 +179,7 @@ bool NodeActions::may_change() {
 
 void NodeActions::transfer(LocalNode& node) {
   if (!may_change()) return;
-  recording_.announce(fmt::format("The leader hands over to n{}.", node.id.value));
+  recording_.announce(fmt::format("Transferring leadership to n{}.", node.id.value));
   witness_.watch_out();
   begin({.verb = "transfer", .node = node.id});
 }
@@ -190,14 +190,14 @@ void NodeActions::remove(LocalNode& node) {
   begin({.verb = "remove", .node = node.id});
 }
 
-/// The node that an earlier `add` has not made a voter, or else a new one.
+/// Returns the node left over from a failed `add`, or else creates a new one.
 real::Result<LocalNode*> NodeActions::newcomer() {
   const std::vector<NodeView> nodes = recording_.nodes();
   LocalNode& last = cluster_.nodes().back();
   if (last.joins && !last.removed && last.id != added_ && !nodes.back().has_voted) return &last;
   if (last.id.value >= kDemoNodesMax) {
     return real::fail(
-        fmt::format("a demo has the node numbers 1 to {}, and none is used twice", kDemoNodesMax));
+        fmt::format("the demo supports node ids 1 to {}, and ids are never reused", kDemoNodesMax));
   }
   auto node = cluster_.add();
   if (node) recording_.introduce(**node);
@@ -224,7 +224,7 @@ void NodeActions::begin(Change change) {
   std::error_code ignored;
   std::filesystem::remove(change_log_, ignored);
   const auto member = member_to_ask();
-  if (!member) return refuse("no member runs and reaches the others");
+  if (!member) return refuse("no member is both running and connected to its peers");
   auto process = real::Process::start(
       {program_, "member", std::string{change.verb}, std::to_string(change.node.value), "--at",
        fmt::format("127.0.0.1:{}", member->port), "--timeout", "10s", "--tls-ca",

@@ -1,7 +1,7 @@
-// What the demo does to its nodes. Each action is printed, recorded and announced on the page.
+// The demo's node commands (kill, pause, ...). Each is printed, recorded and shown on the web page.
 //
-// A transfer and a change of the members are `snowflk member` in a child process, one at a time, so
-// the demo takes other commands meanwhile.
+// Leadership transfers and membership changes run `snowflk member` in a child process, one at a
+// time, so that the demo stays responsive.
 #pragma once
 
 #include <map>
@@ -16,19 +16,19 @@ namespace snowflk::host::cli {
 
 class NodeActions {
  public:
-  /// The references must outlive it. `program`: the path of this program.
+  /// The references must outlive this object. `program` is the path of this executable.
   NodeActions(real::LocalCluster& cluster, Recording& recording, Witness& witness, Teller& teller,
               std::string program, const std::string& directory);
   NodeActions(const NodeActions&) = delete;
   NodeActions& operator=(const NodeActions&) = delete;
   ~NodeActions();
 
-  /// Whether `word` is an action on one node: "kill".
+  /// Whether `word` names an action on a single node, such as "kill".
   static bool knows(std::string_view word);
   /// REQUIRES: knows(word).
   void act(std::string_view word, real::LocalNode& node);
   void add_member();
-  /// Reports each child process that has ended since the last call.
+  /// Reports each child process that has exited since the last call.
   void look_at_children();
 
  private:
@@ -39,7 +39,7 @@ class NodeActions {
     Act act;
   };
   struct Change {
-    std::string_view verb;  // of `snowflk member`
+    std::string_view verb;  // the subcommand of `snowflk member`
     NodeId node;
     unsigned tries = 1;
     std::optional<real::Process> process{};
@@ -73,7 +73,7 @@ class NodeActions {
   std::string program_;
   std::string change_log_;
   std::optional<Change> change_;
-  NodeId added_;  // the last newcomer that has become a voter
+  NodeId added_;  // the most recently added voter
 };
 
 }  // namespace snowflk::host::cli

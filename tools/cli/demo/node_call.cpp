@@ -18,7 +18,7 @@ real::Result<real::RespClient> connect_to_node(const NodeView& node) {
                                    node.access);
 }
 
-/// All errors but one mean that the command had no effect and will have none (docs/run/SERVER.md).
+/// Every error reply except "outcome unknown" is a definite failure (docs/run/SERVER.md).
 sim::Outcome outcome_of(const NodeAnswer& answer) {
   if (!answer) return sim::Outcome::unknown;
   if (!answer->is_error()) return sim::Outcome::ok;

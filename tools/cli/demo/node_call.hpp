@@ -1,4 +1,4 @@
-// How the clients of the demo call a node, and what an answer means.
+// Helpers for the demo's clients: sending a request to a node and classifying the reply.
 #pragma once
 
 #include <span>
@@ -11,13 +11,13 @@ namespace snowflk::host::cli {
 
 using NodeAnswer = real::Result<wire::RespValue>;
 
-/// "redis-cli -p 7001"
+/// The shell command that connects to `node`, such as "redis-cli -p 7001".
 std::string redis_cli_for(const real::LocalNode& node);
 real::Result<real::RespClient> connect_to_node(const NodeView& node);
 
 sim::Outcome outcome_of(const NodeAnswer& answer);
 
-/// A call to `node` that the page shows in the row `client` of its lane of clients.
+/// Sends a request, and records it for row `client` of the web page's client timeline.
 NodeAnswer recorded_call(Recording& recording, u32 client, NodeId node,
                          real::RespClient& connection, std::span<const std::string_view> words,
                          Duration timeout);

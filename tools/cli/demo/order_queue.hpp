@@ -1,4 +1,4 @@
-// Commands for the demo from other threads, as one would type them: "kill 2".
+// A thread-safe queue of commands for the demo's main loop, as a user would type them: "kill 2".
 #pragma once
 
 #include <sys/eventfd.h>
@@ -14,7 +14,7 @@ namespace snowflk::host::cli {
 
 class OrderQueue {
  public:
-  /// Is readable while commands wait. Negative: the system had no descriptor for it.
+  /// An eventfd that is readable while commands are queued. Negative if it could not be created.
   [[nodiscard]] int wake_up() const { return wake_up_.get(); }
 
   void put(std::string command) {

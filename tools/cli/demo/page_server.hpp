@@ -1,8 +1,8 @@
-// Answers a browser on this machine, for the live page of `snowflk demo`.
+// The HTTP server for the web page of `snowflk demo`.
 //
-// It listens on 127.0.0.1 alone. Any website could make
-// the browser send requests here. So each must name this server as its host, must come from no
-// other origin, and must have the token, which only the printed address has.
+// It listens only on 127.0.0.1, but any website can make a browser send requests there. To prevent
+// CSRF and DNS rebinding, a request must have this server's Host, no foreign Origin, and the random
+// token from the printed URL.
 #pragma once
 
 #include <memory>
@@ -16,16 +16,16 @@ namespace snowflk::host::cli {
 using real::HttpRequest;
 using real::HttpResponse;
 
-/// Why the request is refused; nothing: it may be answered. `host`: "127.0.0.1:7100".
+/// Returns a 403 response, or nullopt if the request is authorized. `host` is the server's IP:PORT.
 std::optional<HttpResponse> refused(const HttpRequest& request, std::string_view host,
                                     std::string_view token);
 
 struct PageServer {
-  /// Takes the first free port from `first_port` on. `answer` is called from several threads, and
-  /// only for requests that are not refused.
+  /// Listens on the first free port at or above `first_port`. `answer` is called from several
+  /// threads, and only for authorized requests.
   static real::Result<PageServer> start(u16 first_port, real::HttpServer::Answer answer);
 
-  std::string address;  // with the token
+  std::string address;  // the URL, including the token
   real::HeldPort port;
   std::unique_ptr<real::HttpServer> http;
 };

@@ -18,11 +18,11 @@ namespace {
 
 using sim::story::Standing;
 
-/// The page fetches all of these several times a second.
+/// Kept small, because the web page fetches the whole history several times a second.
 constexpr std::size_t kLiveMoments = 3'000;
-/// A file with so many still opens quickly.
+/// An HTML report with this many events still opens quickly.
 constexpr std::size_t kFileMoments = 300'000;
-/// However often pages ask, the passing of time adds at most one moment in so many microseconds.
+/// The minimum interval, in microseconds, between the clock events that polling adds.
 constexpr u64 kTick = 50'000;
 constexpr std::size_t kBannerBytesMax = 160;
 
@@ -32,7 +32,7 @@ u8 kind_of(MomentKind kind, bool is_fault = false) {
   return static_cast<u8>(static_cast<u8>(kind) | (is_fault ? sim::page::kFault : 0U));
 }
 
-/// The members of the page's head, without the braces around them.
+/// The run's metadata for the viewer, as JSON members without the enclosing braces.
 std::string about_run(bool is_live, std::string_view story, std::string_view repeat,
                       std::string_view sentence) {
   std::string about;
@@ -102,7 +102,7 @@ void Recording::take(const Sample& sample) {
     Stored stored{.terms = {sample.terms.begin(), sample.terms.begin() + sample.term_count},
                   .files = {sample.files.begin(), sample.files.begin() + sample.file_count}};
     if (stored != *state.stored) state.stored = std::make_shared<Stored>(std::move(stored));
-  } else {  // It has not opened its log, which is as it was.
+  } else {  // The node has not opened its log yet, so keep showing the previous one.
     state.row.standing = sample.row.standing;
     state.row.work = sample.row.work;
   }
@@ -120,7 +120,7 @@ void Recording::take(const Sample& sample) {
   take_headline(sample);
 }
 
-/// The steps of a repair follow each other faster than anyone reads, so they share the banner.
+/// Repair steps happen too fast to read one by one, so they are concatenated in the banner.
 void Recording::take_headline(const Sample& sample) {
   const std::string headline = text_in(sample.headline);
   if (headline.empty()) return;
@@ -214,7 +214,7 @@ u64 Recording::microseconds_of(Instant at) const {
 }
 
 void Recording::add(Instant at, Moment moment) {
-  // The samples of different nodes may overtake each other.
+  // Samples from different nodes can arrive out of order. Keep time monotonic.
   microseconds_ = std::max(microseconds_, microseconds_of(at));
   moment.event.microseconds = microseconds_;
   for (auto& [id, node] : nodes_) {

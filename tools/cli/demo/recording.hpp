@@ -1,5 +1,5 @@
-// What the demo knows of its cluster: the nodes' samples (step_sampler.hpp), what it did to them,
-// and the calls of its clients. Any thread may use it.
+// Records the demo cluster for the web page: state samples from the nodes (step_sampler.hpp),
+// injected faults, and client requests. Thread-safe.
 #pragma once
 
 #include <map>
@@ -16,21 +16,21 @@
 
 namespace snowflk::host::cli {
 
-/// What the demo did to a node, or what has become of its process.
+/// A change in a node's process state, connectivity or membership.
 enum class Deed : u8 { started, ended, paused, resumed, cut_off, joined, removed };
 
-/// A node as it is now.
+/// The current state of a node.
 struct NodeView {
   NodeId id;
-  u16 port = 0;  // for clients
+  u16 port = 0;  // client port
   real::Access access{};
-  std::string redis_cli{};  // the command that connects to it
+  std::string redis_cli{};  // the shell command that connects to the node
   sim::story::Standing standing = sim::story::Standing::down;
   u32 term = 0;
   u32 leader = 0;
   u32 applied = 0;
   bool cut_off = false;
-  bool has_voted = false;  // It has been seen as a voter.
+  bool has_voted = false;  // has been seen as a voting member
   friend bool operator==(const NodeView&, const NodeView&) = default;
 
   [[nodiscard]] bool stands_still() const {
@@ -40,7 +40,7 @@ struct NodeView {
 
 class Recording {
  public:
-  /// `for_file`: it keeps more than a live page shows.
+  /// With `for_file`, retains a longer history for an HTML report.
   static real::Result<std::unique_ptr<Recording>> start(bool for_file);
   Recording(const Recording&) = delete;
   Recording& operator=(const Recording&) = delete;
@@ -49,27 +49,27 @@ class Recording {
   /// The descriptor to which nodes send their samples. Child processes inherit it.
   [[nodiscard]] int socket_of_nodes() const { return theirs_.get(); }
 
-  /// REQUIRES: `id` is at most kDemoNodesMax.
+  /// Registers a node. REQUIRES: its id is at most kDemoNodesMax.
   void introduce(const real::LocalNode& node);
-  /// `phrase`: "was killed". A node's samples count only while it is known to run, so a start or a
-  /// resumption is noted before it happens.
+  /// Records a change, described by `phrase` (such as "was killed"). Samples from stopped or paused
+  /// nodes are ignored, so call this before starting or resuming a node.
   void note(NodeId id, Deed deed, const std::string& phrase);
   void note_damage(NodeId id, bitcask::FileId file, u64 entry, const std::string& phrase);
-  /// Returns a number for end_call().
+  /// Records a client request, and returns its id for end_call().
   u64 begin_call(u32 client, NodeId node, std::string text);
   void end_call(u64 call, sim::Outcome outcome, std::string text);
-  /// The newest sentence stands above the live page.
+  /// Sets the banner at the top of the web page.
   void announce(std::string sentence);
   [[nodiscard]] std::string banner() const;
 
-  /// Those that were not removed.
+  /// All nodes that have not been removed.
   [[nodiscard]] std::vector<NodeView> nodes() const;
-  /// Of the running nodes that lead, the one with the highest term.
+  /// The running leader with the highest term, if any.
   [[nodiscard]] std::optional<NodeView> leader() const;
 
-  /// It ends now, so the page shows how far the election timers have run.
+  /// Serializes the recent history up to the present, so that the page's election timers advance.
   std::string pack_live();
-  /// `sentence`: what is wrong; empty: nothing.
+  /// Serializes the history for an HTML report. `sentence` describes the violation, if any.
   [[nodiscard]] std::string pack_for_file(std::string_view story, std::string_view repeat,
                                           std::string_view sentence) const;
 
@@ -78,7 +78,7 @@ class Recording {
     NodeView view;
     NodeState state;
     u8 standing_before_pause = 0;
-    bool has_changed = false;  // since the newest moment
+    bool has_changed = false;  // since the last recorded event
     void changed();
   };
 
@@ -93,14 +93,14 @@ class Recording {
   real::Fd ours_;
   real::Fd theirs_;
   Instant begun_;
-  mutable std::mutex mutex_;  // of all below but the thread
+  mutable std::mutex mutex_;  // guards all members below except the thread
   std::map<u32, Known> nodes_;
   Moments moments_;
-  u64 microseconds_ = 0;  // of the newest moment
+  u64 microseconds_ = 0;  // time of the last recorded event
   u64 calls_ = 0;
   std::string banner_;
-  u32 banner_node_ = 0;    // The banner tells a repair or an install of this node.
-  std::jthread receiver_;  // the last member: it uses the others
+  u32 banner_node_ = 0;    // the node whose repair or snapshot install the banner shows, or 0
+  std::jthread receiver_;  // declared last, because the thread uses the other members
 };
 
 }  // namespace snowflk::host::cli

@@ -1,4 +1,4 @@
-// What the demo prints: sentences, or one JSON object per line. Any thread may use it.
+// The demo's terminal output: plain text, or one JSON object per line. Thread-safe.
 #pragma once
 
 #include <mutex>
@@ -23,7 +23,7 @@ class Teller {
   void help(const std::string& page, const std::string& directory);
   void recovered(const Recovered& recovered);
 
-  /// Printing has failed, and not because the reader closed the pipe.
+  /// Whether output has failed for a reason other than a closed pipe.
   [[nodiscard]] bool failed();
   Exit finish(Exit verdict);
 
@@ -35,9 +35,9 @@ class Teller {
   bool as_json_;
 };
 
-/// "was killed", "has ended with exit code 2".
+/// Describes how a process exited, such as "was killed".
 std::string phrase_end(real::ProcessEnd end);
-/// The last line of a command's output, without the command's name before it.
+/// The last line of the log file at `path`, without the program name prefix.
 std::string last_line(const std::string& path);
 
 }  // namespace snowflk::host::cli

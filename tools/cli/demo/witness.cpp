@@ -14,10 +14,10 @@ constexpr Duration kLoadPace = milliseconds(10);
 constexpr std::size_t kLoadKeys = 1000;
 constexpr std::size_t kBoxKeysMax = 100;
 constexpr std::size_t kBuckets = 120;
-/// After so long without an answer it asks another node, and tells of it even under the same
-/// leader.
+/// The request timeout before trying another node. An outage this long is reported even if the
+/// leader has not changed.
 constexpr Duration kWitnessPatience = seconds(1);
-/// A fault shows within this time, and so does the leader that has ended a silence.
+/// How long to probe after a fault, and how long an outage is attributed to a new leader.
 constexpr Duration kWatchTime = seconds(2);
 constexpr Duration kShownCallGap = seconds(1);
 
@@ -56,7 +56,7 @@ Witness::Witness(Recording& recording, bool has_keys, std::function<void(const R
       bucket_ends_(real::monotonic_now() + kBucket),
       thread_([this](const std::stop_token& stop) { work(stop); }) {}
 
-// ---- For other threads ------------------------------------------------------------------------
+// ---- Called from other threads ----------------------------------------------------------------
 
 void Witness::set_load(bool on) {
   const std::lock_guard lock{mutex_};
@@ -97,7 +97,7 @@ void Witness::turn_buckets(Instant now) {
   }
 }
 
-// ---- Its thread -------------------------------------------------------------------------------
+// ---- Client thread ----------------------------------------------------------------------------
 
 void Witness::work(const std::stop_token& stop) {
   for (Instant next = real::monotonic_now(); !stop.stop_requested();) {
@@ -107,7 +107,7 @@ void Witness::work(const std::stop_token& stop) {
     const bool writes = load_;
     const bool asks = load_ || reads_;
     lock.unlock();
-    // An answer counts for a leader only if that led before the call.
+    // Attribute a reply to a leader only if it was already leader before the request.
     const auto leader = recording_.leader();
     if (asks) {
       if (!connect(leader) || !(writes ? write() : read())) continue;
@@ -118,7 +118,7 @@ void Witness::work(const std::stop_token& stop) {
   }
 }
 
-/// It asks each new leader first, and after a failure the next node.
+/// Connects to each new leader, and after a failure to the next node in round-robin order.
 bool Witness::connect(const std::optional<NodeView>& leader) {
   std::optional<NodeView> node;
   if (leader && leader->term > followed_term_) {
@@ -178,7 +178,7 @@ void Witness::note_answer(bool of_write) {
   if (of_write) buckets_.back() += 1;
 }
 
-/// False: the cluster did not answer.
+/// Reads back the acknowledged writes. Returns false if the cluster did not reply.
 bool Witness::read_back(Recovered& recovered) {
   const std::vector<std::string> keys = ledger_.keys();
   std::unique_lock lock{mutex_};

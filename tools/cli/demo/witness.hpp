@@ -1,5 +1,5 @@
-// The demo's own client. It writes a steady load if that is switched on, measures how long the
-// cluster does not answer, and reads its acknowledged writes back when there is a new leader.
+// The demo's monitoring client. It generates an optional write load, measures outages, and verifies
+// its acknowledged writes after each leader change.
 #pragma once
 
 #include <deque>
@@ -16,18 +16,18 @@
 
 namespace snowflk::host::cli {
 
-/// What the client saw of a change of the leader, or of a long silence.
+/// What the client observed during a leader change or a long outage.
 struct Recovered {
   NodeId leader;
   u32 term = 0;
-  std::optional<Duration> silence{};  // between two answers; nothing: it did not ask meanwhile
-  bool of_writes = false;             // These answers were acknowledgements, not values.
-  u64 checked = 0;                    // acknowledged writes that it has read back, in all
+  std::optional<Duration> silence{};  // longest gap between replies; nullopt if not measured
+  bool of_writes = false;             // the gap was measured with writes rather than reads
+  u64 checked = 0;                    // total acknowledged writes verified
   u64 lost = 0;
-  u64 changed = 0;  // keys of the page's box with another value, which anyone may have written
+  u64 changed = 0;  // keys set from the web page that now differ, perhaps due to another client
 };
-/// "n2 leads after 476 ms without an acknowledged write. 812 acknowledged writes read back, 0
-/// lost."
+/// Formats a summary: "n2 leads; for 476 ms no write was acknowledged. 812 acknowledged writes read
+/// back, 0 lost."
 std::string sentence_of(const Recovered& recovered);
 
 class Witness {
@@ -35,19 +35,20 @@ class Witness {
   static constexpr Duration kBucket = milliseconds(250);
   struct Status {
     bool load = false;
-    Duration silence{};          // since the last answer, while it asks
-    std::vector<u32> buckets{};  // acknowledged writes in each kBucket; the last has just ended
-    std::string recovered{};     // the last sentence_of()
+    Duration silence{};          // time since the last reply; zero when idle
+    std::vector<u32> buckets{};  // acknowledged writes per `kBucket` interval, oldest first
+    std::string recovered{};     // summary of the last outage
   };
 
-  /// `has_keys`: the nodes take GET and SET; else it only tells who leads. Its thread calls `tell`.
+  /// If `has_keys` is false, the cluster is not a key-value store, and the client only reports
+  /// leader changes. The callback runs on the client's thread.
   Witness(Recording& recording, bool has_keys, std::function<void(const Recovered&)> tell);
 
   [[nodiscard]] bool has_keys() const { return has_keys_; }
   void set_load(bool on);
-  /// The cluster may stop answering now. Without a load, the client reads until it answers again.
+  /// Signals that an outage may begin. If the load is off, the client probes with reads.
   void watch_out();
-  /// An acknowledged write of the page's box, which is read back too. Nothing: forget the key.
+  /// Registers a write made from the web page for verification. nullopt unregisters the key.
   void expect(const std::string& key, const WriteLedger::Found& value);
   Status status();
 
@@ -66,26 +67,26 @@ class Witness {
   const bool has_keys_;
   std::function<void(const Recovered&)> tell_;
 
-  // Only its thread uses these.
+  // Accessed only by the client's thread.
   std::optional<real::RespClient> connection_;
-  NodeId asked_;           // by that connection, or by the last one
-  u32 followed_term_ = 0;  // It has turned to the leader of this term.
+  NodeId asked_;           // the node of the current or most recent connection
+  u32 followed_term_ = 0;  // the latest term whose leader the client has tried
   u32 told_term_ = 0;
-  Instant show_at_ = kLongAgo;  // The next call from then on is recorded.
-  Duration longest_{};          // silence, of late
+  Instant show_at_ = kLongAgo;  // when to next record a request for the web page
+  Duration longest_{};          // longest recent gap between replies
   Instant longest_ended_ = kLongAgo;
   WriteLedger ledger_;
 
-  std::mutex mutex_;  // of all below but the thread
+  std::mutex mutex_;  // guards all members below except the thread
   bool load_ = false;
-  bool reads_ = false;   // to see whether the cluster answers
-  Instant reads_until_;  // if it answers
+  bool reads_ = false;   // probing availability with reads
+  Instant reads_until_;  // probing stops at the first reply after this time
   Instant answered_;
   std::map<std::string, std::string> box_;
   std::deque<u32> buckets_;
   Instant bucket_ends_;
   std::string recovered_;
-  std::jthread thread_;  // the last member: it uses the others
+  std::jthread thread_;  // declared last, because the thread uses the other members
 };
 
 }  // namespace snowflk::host::cli

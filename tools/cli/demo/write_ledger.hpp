@@ -1,7 +1,8 @@
-// The acknowledged writes of the demo's load, and how many of them were found again.
+// Detects lost writes in the demo's load. It checks durability, not linearizability.
 //
-// The load writes a fixed number of keys in turn. Each write returns the value that it replaces,
-// which checks the write before it. So every write is checked, in bounded memory.
+// The load cycles through a fixed set of keys with GETSET, so each write verifies the previous
+// write to its key, in bounded memory. After a write with an unknown outcome, that key's previous
+// write is no longer checked.
 #pragma once
 
 #include <map>
@@ -15,7 +16,7 @@ namespace snowflk::host::cli {
 
 class WriteLedger {
  public:
-  /// What a key holds; nothing: there is no such key.
+  /// A key's value, or nullopt if the key is absent.
   using Found = std::optional<std::string>;
   struct Write {
     std::string key;
@@ -25,16 +26,16 @@ class WriteLedger {
   explicit WriteLedger(std::size_t keys) : generations_(keys) {}
 
   Write next();
-  // The outcome of the write that next() gave last. After a failure nothing is called.
+  // Report the outcome of the last write from next(). A definite failure needs no call.
   void acknowledged(const Write& write, const Found& replaced);
   /// The write may take effect at any later time, so its key is not used again.
   void unknown(const Write& write);
 
-  /// The keys whose values it knows.
+  /// The keys whose expected values are known.
   [[nodiscard]] std::vector<std::string> keys() const;
   void read_back(const std::string& key, const Found& found);
 
-  /// How many acknowledged writes it has looked for, and how many of those were gone.
+  /// How many acknowledged writes have been checked, and how many of those were lost.
   [[nodiscard]] u64 checked() const { return checked_; }
   [[nodiscard]] u64 lost() const { return lost_; }
 
@@ -44,7 +45,7 @@ class WriteLedger {
     bool checked = false;
   };
 
-  std::vector<u64> generations_;  // how often each key was given up
+  std::vector<u64> generations_;  // per key: how often it was replaced after an unknown outcome
   std::map<std::string, Expected> expected_;
   u64 writes_ = 0;
   u64 checked_ = 0;

@@ -1,4 +1,4 @@
-// What commands share that ask a running node.
+// Connection options and helpers for the subcommands that talk to a running node.
 #pragma once
 
 #include <string>
@@ -9,7 +9,7 @@
 
 namespace snowflk::host::cli {
 
-/// Which node to ask, and how to be admitted there.
+/// The node's address, and the client's credentials.
 struct NodeOptions {
   std::string at = "127.0.0.1:6379";
   std::string user;
@@ -17,10 +17,10 @@ struct NodeOptions {
   bool tls = false;
   real::TlsFiles files;
 };
-/// `about`: the help of --at.
+/// Adds the connection flags to `command`. `about` is the help text of --at.
 void add_node_options(CLI::App& command, NodeOptions& options, const std::string& about);
 
-/// Reads the files, and may ask for the password. Else prints what is wrong.
+/// Loads the TLS files and the password, prompting if necessary. Prints any error.
 OrExit<real::ClusterContact> contact_for(const NodeOptions& options);
 /// Prints `failure`, and returns its exit code.
 Exit refuse_for(const real::Failure& failure);

@@ -1,4 +1,4 @@
-// `snowflk certs`: makes an authority, and certificates for nodes and clients.
+// `snowflk certs`: creates a certificate authority (CA), and certificates for nodes and clients.
 #include <algorithm>
 #include <filesystem>
 #include <map>
@@ -73,14 +73,14 @@ real::Result<std::vector<CertificateRequest>> wanted_certificates(const CertsOpt
   return requests;
 }
 
-/// The files may be damaged, expired, or from another authority.
+/// Warns if the certificate is corrupt, expired, or signed by another CA.
 void warn_if_unusable(const real::TlsFiles& files) {
   const auto context = real::TlsContext::load(files);
   const std::string why = context ? context->why_untrusted() : context.error().text;
   if (!why.empty()) complain(fmt::format("warning: {} cannot be used: {}", files.cert, why));
 }
 
-/// Returns what it has done.
+/// Issues or renews a certificate, or keeps the existing one. Returns a message that says which.
 real::Result<std::string> provide_certificate(CertificateRequest request,
                                               const CertsOptions& options) {
   const real::TlsFiles files = real::files_of_certificate(options.directory, request.name);
@@ -113,14 +113,15 @@ Exit make_certificates(const CertsOptions& options) {
   const auto requests = wanted_certificates(options);
   if (!requests) return refuse(requests.error().text);
   if (requests->empty()) {
-    return refuse("no certificate is asked for: give --config, --node or --client");
+    return refuse("no certificate was requested: give --config, --node or --client");
   }
   const auto is_new = real::make_authority(options.directory);
   if (!is_new) return refuse_for(is_new.error());
   Output out;
   const real::TlsFiles ca = real::files_of_certificate(options.directory, "ca");
   if (*is_new) {
-    out.line(fmt::format("made the authority {}; keep {} off the nodes", ca.cert, ca.key));
+    out.line(
+        fmt::format("made the certificate authority {}; keep {} off the nodes", ca.cert, ca.key));
   }
   for (const CertificateRequest& request : *requests) {
     const auto done = provide_certificate(request, options);
@@ -133,16 +134,16 @@ Exit make_certificates(const CertsOptions& options) {
 }  // namespace
 
 void add_certs(CLI::App& root, Action& action) {
-  auto& command = *root.add_subcommand("certs", "Make an authority, and certificates for TLS");
+  auto& command =
+      *root.add_subcommand("certs", "Create a certificate authority (CA) and TLS certificates");
   const auto options = std::make_shared<CertsOptions>();
   command
       .add_option("DIR", options->directory,
-                  "The directory of the authority; it is made if there is none")
+                  "The directory of the CA, which is created if it does not exist")
       ->required();
   command.add_option("--config", options->config,
                      "Take the cluster and its nodes from cluster_id and peers in this file");
-  command.add_option("--cluster-id", options->cluster, "The number of the cluster")
-      ->option_text("N");
+  command.add_option("--cluster-id", options->cluster, "The cluster id")->option_text("N");
   command
       .add_option("--node", options->nodes,
                   "A node, with the names and addresses by which clients reach it; can be repeated")
@@ -150,15 +151,15 @@ void add_certs(CLI::App& root, Action& action) {
       ->allow_extra_args(false);
   command
       .add_option("--client", options->clients,
-                  "A client, for tls_clients: mutual; can be repeated")
+                  "The name of a client certificate, for tls_clients: mutual; can be repeated")
       ->option_text("NAME")
       ->allow_extra_args(false);
-  command.add_option("--days", options->days, "How long the certificates last")
+  command.add_option("--days", options->days, "How many days the certificates are valid")
       ->check(CLI::Range(1, 3650))
       ->capture_default_str();
   command.add_flag("--renew", options->renews,
-                   "Replace certificates and keys that exist; their hosts and the authority stay");
-  command.footer("A node's certificate also names the loopback. The authority lasts ten years.");
+                   "Replace existing certificates and keys, keeping their hosts and the CA");
+  command.footer("Node certificates also cover loopback addresses. The CA is valid for ten years.");
   set_action(command, action, options, make_certificates);
 }
 

@@ -25,7 +25,7 @@ bool is_among(const std::vector<NodeId>& ids, NodeId id) {
   return std::ranges::find(ids, id) != ids.end();
 }
 
-/// A leader of an earlier version sends no report, but its followers name it.
+/// A leader that runs an old release sends no status report, so fall back on its followers' view.
 NodeId leader_of(const ClusterView& view) {
   if (const Report* leader = view.leader()) return leader->id("id");
   const NodeId named = view.best_informed().id("leader");
@@ -50,8 +50,8 @@ std::string_view role_of(const ClusterView& view, NodeId id) {
   return id == leader_of(view) ? "leader" : "unknown";
 }
 
-/// A running member to which `node` has no link; nobody if there is none. Of two such members, the
-/// later one has the problem. An earlier version does not report its links.
+/// Returns a running member that `node` is not connected to, or a null id. Considers only lower
+/// ids, so each pair is reported once. Old releases do not report their connections.
 NodeId missing_link(const ClusterView& view, const Report& node) {
   if (node.text("linked").empty() || node.text("state") != "running") return {};
   for (const NodeId other : view.members()) {
@@ -61,12 +61,12 @@ NodeId missing_link(const ClusterView& view, const Report& node) {
   return {};
 }
 
-/// Empty: nothing is wrong with member `id`.
+/// Describes the first problem found with member `id`. Empty if it is healthy.
 std::string problem_of_member(const ClusterView& view, NodeId id) {
   const Report& node = view.of(id);
   if (std::ranges::any_of(view.nodes,
                           [&](const Report& it) { return it.lists("contested", id); })) {
-    return "two nodes have this number. The logs of the others have their addresses";
+    return "two nodes claim this id. The other members' logs show their addresses";
   }
   if (node.number("connected") == 0) {
     return fmt::format("it is down, or node {} cannot reach it", view.cluster.number("asked"));
@@ -85,7 +85,8 @@ std::string problem_of_member(const ClusterView& view, NodeId id) {
                      apart.value);
 }
 
-/// These leave the cluster healthy. For one, members differ while they are secured one by one.
+/// Conditions that do not make the cluster unhealthy, such as security settings that differ during
+/// a rolling change.
 std::vector<std::string> warnings_in(const ClusterView& view) {
   std::vector<std::string> warnings;
   const std::vector<Report> members = view.members_but({});
@@ -101,11 +102,11 @@ std::vector<std::string> warnings_in(const ClusterView& view) {
   return warnings;
 }
 
-/// The same for a node that is no member. It does no harm to the cluster.
+/// Describes the problem of a connected non-member, if any. It does not affect cluster health.
 std::string note_of_other(const ClusterView& view, NodeId id) {
   const Report& node = view.of(id);
   if (node.text("state") == "waiting" && id <= view.best_informed().id("highest")) {
-    return "its number is too low for a newcomer. Start it with --join on an empty directory";
+    return "its id is too low for a joining node. Start it with --join on an empty directory";
   }
   return std::string{node.text("problem")};
 }
@@ -120,7 +121,7 @@ std::vector<NodeId> shown_nodes(const ClusterView& view) {
   return ids;
 }
 
-/// What is not known is null.
+/// The status row of one node. Unknown fields are null.
 StatusJson row_of(const ClusterView& view, NodeId id) {
   const Report& node = view.of(id);
   const auto number = [&](std::string_view name) {
@@ -180,17 +181,17 @@ std::vector<std::string> problems_of(const ClusterView& view) {
   std::vector<std::string> problems;
   const NodeId asked = view.cluster.id("asked");
   if (leader_of(view).nobody() && view.of(asked).text("state") == "removed") {
-    return {fmt::format("node {} was removed, and its view is old: ask a member", asked.value)};
+    return {fmt::format("node {} was removed, and its view is stale: ask a member", asked.value)};
   }
   if (leader_of(view).nobody()) problems.emplace_back("there is no leader");
   if (!view.best_informed().text("outgoing").empty()) {
-    problems.emplace_back("a change of the voters is under way");
+    problems.emplace_back("a membership change is in progress");
   }
   for (const NodeId id : view.members()) {
     const std::string problem = problem_of_member(view, id);
     if (!problem.empty()) problems.push_back(fmt::format("member {}: {}", id.value, problem));
   }
-  std::set<std::string_view> reported;  // Most members say the same.
+  std::set<std::string_view> reported;  // Deduplicates problems that several members report.
   for (const NodeId id : view.members()) {
     const Report& node = view.of(id);
     for (const std::string_view note : {node.text("membership"), node.text("divergence")}) {

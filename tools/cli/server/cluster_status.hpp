@@ -1,4 +1,4 @@
-// Judges a cluster by the reports of its nodes, and prints it as a table or as JSON.
+// Assesses cluster health from the nodes' status reports, and formats it as a table or as JSON.
 #pragma once
 
 #include <string>
@@ -11,12 +11,12 @@ namespace snowflk::host::cli {
 using real::ClusterContact;
 using real::ClusterView;
 
-/// What is wrong, a sentence each. Empty: the cluster is healthy.
+/// One message per problem. Empty if the cluster is healthy.
 std::vector<std::string> problems_of(const ClusterView& view);
-/// Whether two running members have no link to each other.
+/// Whether any two running members are not connected to each other.
 bool lacks_link(const ClusterView& view);
 
-// `snowflk status` and `snowflk member list`. None ends with a newline.
+// The output of `snowflk status` and `snowflk member list`, without a trailing newline.
 std::string status_as_text(const ClusterView& view);
 std::string status_as_json(const ClusterView& view);
 std::string members_as_text(const ClusterView& view);

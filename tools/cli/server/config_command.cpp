@@ -1,4 +1,4 @@
-// `snowflk config check`: judges a configuration and the files that it names, and starts nothing.
+// `snowflk config check`: validates a configuration and the files it names, without running a node.
 #include <memory>
 #include <string>
 
@@ -13,10 +13,11 @@
 namespace snowflk::host::cli {
 namespace {
 
-/// It looks up no name, because the file may be for another machine.
+/// Whether the address may be reachable from other hosts. Does no DNS lookup, because the
+/// configuration may be meant for another machine.
 bool may_be_open(const real::Address& address) { return address.given() && !address.is_loopback(); }
 
-/// A newcomer learns some values from its cluster. Here any will do.
+/// Fills in placeholders for the settings that a joining node would fetch from its cluster.
 real::Result<void> imagine_cluster(real::Config& config) {
   if (auto prepared = real::prepare_to_join(config); !prepared) {
     return std::unexpected{prepared.error()};
@@ -52,11 +53,12 @@ Exit check_config(const std::string& path) {
 void add_config(CLI::App& root, Action& action) {
   auto& group = *root.add_subcommand("config", "Check the configuration of a node");
   group.require_subcommand(1);
-  auto& command = *group.add_subcommand("check", "Check a file, its users and its certificates");
+  auto& command =
+      *group.add_subcommand("check", "Check a configuration file, its users and its certificates");
   const auto path = std::make_shared<std::string>();
   command.add_option("FILE", *path, "The configuration, a YAML file")->required();
   command.footer(
-      "It reads no environment variable and no data directory, opens no port, and looks up no "
+      "It reads no environment variable and no data directory, opens no port, and resolves no host "
       "name.");
   set_action(command, action, path, check_config);
 }

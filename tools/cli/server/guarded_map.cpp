@@ -11,7 +11,7 @@
 namespace snowflk::host::cli {
 namespace {
 
-/// What the handler knows of the map.
+/// State shared with the SIGBUS handler.
 struct MapGuard {
   std::atomic<void*> begin{nullptr};
   std::atomic<std::size_t> size{0};
@@ -29,7 +29,8 @@ void on_bus_error(int signal, siginfo_t* info, void* /*context*/) {
   void* const begin = guard.begin;
   const auto offset =
       reinterpret_cast<std::uintptr_t>(info->si_addr) - reinterpret_cast<std::uintptr_t>(begin);
-  const bool is_ours = info->si_code > 0 && offset < guard.size;  // Otherwise a process sent it.
+  // A positive si_code means a memory fault, as opposed to kill().
+  const bool is_ours = info->si_code > 0 && offset < guard.size;
   if (is_ours && ::mmap(begin, guard.size, PROT_READ | PROT_WRITE,
                         MAP_FIXED | MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0) == begin) {
     guard.lost = true;

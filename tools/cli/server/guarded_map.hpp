@@ -1,8 +1,8 @@
-// A writable memory map of a file, which does not end the process when the file fails it.
+// A writable memory-mapped file that survives SIGBUS.
 //
-// The kernel raises SIGBUS at a write to a page that it cannot store: somebody has truncated the
-// file, or a file system that copies on write is full. The handler then puts plain memory in the
-// place of the map, so the write goes on, and is lost.
+// Writing to a mapped page raises SIGBUS if the file was truncated or a copy-on-write file system
+// is full. The handler replaces the mapping with anonymous memory, so the process continues but its
+// writes are lost.
 #pragma once
 
 #include <memory>
@@ -11,10 +11,10 @@
 
 namespace snowflk::host::cli {
 
-/// A process has one at a time.
+/// At most one instance may exist at a time, because the signal handler is global.
 class GuardedMap {
  public:
-  /// Maps the first `size` bytes of `fd`. Null, with errno, if that fails.
+  /// Maps the first `size` bytes of `fd`. On failure, returns null and sets errno.
   static std::unique_ptr<GuardedMap> make(int fd, std::size_t size);
   ~GuardedMap();
   GuardedMap(const GuardedMap&) = delete;

@@ -31,8 +31,8 @@ std::vector<std::byte> head_of(const node::Options& options, bool begins_anew) {
   return head;
 }
 
-/// Whether the file begins with the mark, or has only zeros, or nothing. Such a journal is left by
-/// a power cut, or by a program that truncates logs. The error is an errno.
+/// Whether the file starts with the journal's magic bytes, or is empty or all zeros, as a journal
+/// can be after a power loss or log rotation. Fails with an errno value.
 std::expected<bool, int> has_form_of_journal(int fd) {
   std::vector<std::byte> bytes(64U << 10);
   for (u64 at = 0;; at += bytes.size()) {
@@ -45,14 +45,14 @@ std::expected<bool, int> has_form_of_journal(int fd) {
   }
 }
 
-/// A server holds the lock of its journal. File systems without locks are not refused.
+/// Locks the journal against other servers. Succeeds if the file system does not support locks.
 real::Result<void> lock_journal(const real::Fd& file, const std::string& path) {
-  constexpr Duration kLockTimeout = seconds(1);  // for a server that was just killed
+  constexpr Duration kLockTimeout = seconds(1);  // a killed server may still be exiting
   if (real::take_lock(file.get(), kLockTimeout) || errno != EWOULDBLOCK) return {};
   return real::fail("another server writes the journal " + path);
 }
 
-/// Fails unless `path` is free, or has the journal of a server that has ended.
+/// Succeeds only if `path` does not exist, or is the journal of a server that has exited.
 real::Result<void> judge_earlier(const std::string& path) {
   const real::Failure foreign{path + " exists already, and is not a journal", true};
   struct stat status{};
@@ -66,7 +66,7 @@ real::Result<void> judge_earlier(const std::string& path) {
   return lock_journal(file, path);
 }
 
-/// A failed write to a map has no errno.
+/// A failed write to a memory map yields no errno, so the message lists the likely causes.
 real::Failure unwritable_journal(const std::string& path) {
   return {"cannot write to " + path + ": its disk is full, or has failed"};
 }
@@ -77,7 +77,7 @@ real::Result<void> rename_journal(const std::string& from, const std::string& to
   return real::fail_errno("rename " + from + " to " + to);
 }
 
-/// Makes room for a new journal at `path`: those of earlier starts get numbers.
+/// Rotates the journals of earlier starts to numbered names, freeing `path`.
 real::Result<void> keep_earlier(const std::string& path) {
   if (::access(path.c_str(), F_OK) != 0) return {};
   for (const auto& [from, to] : {std::pair{".2", ".3"}, {".1", ".2"}, {"", ".1"}}) {
@@ -121,7 +121,7 @@ real::Result<void> JournalFile::begin(u64 first) {
   effects_ = {};
   std::memcpy(map_->bytes().data(), journal::kMark.data(), journal::kMark.size());
   used_ = journal::kMark.size();
-  // The mark goes to the disk first, so that a start after a power cut knows the file.
+  // Start writeback of the magic bytes now, so that the file is recognized after a power loss.
   ::sync_file_range(file_.get(), 0, static_cast<off_t>(used_), SYNC_FILE_RANGE_WRITE);
   return {};
 }
@@ -132,7 +132,7 @@ real::Result<void> JournalFile::take_name() {
   return {};
 }
 
-/// The new file takes the name only when it has the state, so there is always a journal.
+/// Rotates the journal. The new file is renamed only after it holds the checkpoint.
 real::Result<void> JournalFile::begin_next(const node::Node& node) {
   std::vector<std::byte> state;
   journal::save(node, state);
@@ -141,7 +141,7 @@ real::Result<void> JournalFile::begin_next(const node::Node& node) {
   }
   const bool truncated = was_truncated();
   if (truncated) {
-    real::log(real::LogLevel::warn, "the journal {} was truncated: it begins anew", path_);
+    real::log(real::LogLevel::warn, "the journal {} was truncated: starting a new one", path_);
   }
   close();
   if (auto begun = begin(head_.size() + state.size()); !begun) return begun;
@@ -162,7 +162,7 @@ bool JournalFile::was_truncated() const {
   return ::lseek(file_.get(), 0, SEEK_END) < static_cast<off_t>(map_->bytes().size());
 }
 
-/// The size comes last: a reader stops at a record without one.
+/// Appends a record. Its size is written last, so a reader never sees a partial record.
 void JournalFile::put(Bytes payload) {
   std::byte* const at = map_->bytes().data() + used_;
   const auto size = static_cast<u32>(payload.size());
@@ -185,7 +185,7 @@ void JournalFile::close() {
 }
 
 void JournalFile::end(std::string_view why) {
-  real::log(real::LogLevel::warn, "the journal ends: {}", why);
+  real::log(real::LogLevel::warn, "journal recording stopped: {}", why);
   close();
 }
 
@@ -204,7 +204,7 @@ void JournalFile::before(const node::Node& node, const node::Now& now, const nod
     record_.clear();
     journal::append_step(journal::short_digest(effects_), now, input, record_);
     if (!fits(record_.size())) {
-      return end(fmt::format("an input of {} bytes is too large for it", record_.size()));
+      return end(fmt::format("an input of {} bytes is too large for the journal", record_.size()));
     }
   }
   put(record_);

@@ -1,12 +1,11 @@
 // `snowflk serve --journal`: writes all inputs of the node to a file, for `sim replay`.
 //
-// The file is mapped into memory, so that whatever ends the process, all inputs before that are in
-// it, the last one included. When it is full, it becomes FILE.old, and a new one begins with the
-// whole state of the node. If a node reads so long a log at its start that the file gets full, the
-// next one begins when it has read it.
+// The file is memory-mapped, so it holds every input, including the last, even if the process
+// crashes. A full file is rotated to FILE.old, and the next one starts with a checkpoint of the
+// node's state. If the file fills up during recovery, recording pauses until recovery ends.
 //
-// Each file begins as FILE.new. The first one takes the name FILE only when the node has accepted
-// its directory, so a start that fails leaves the earlier journals as they are.
+// Each file is created as FILE.new. The first is renamed to FILE only after the node has booted, so
+// a failed start leaves earlier journals untouched.
 #pragma once
 
 #include <memory>
@@ -22,20 +21,20 @@ namespace snowflk::host::cli {
 
 class JournalFile final : public real::StepWatcher {
  public:
-  /// `bytes`: the size of a file, which a large state may exceed. `options`: those of the node.
+  /// `bytes` is the target file size, which a large checkpoint may exceed.
   JournalFile(std::string path, u64 bytes, const node::Options& options);
   ~JournalFile() override;
   JournalFile(const JournalFile&) = delete;
   JournalFile& operator=(const JournalFile&) = delete;
 
-  /// The journals of the last three starts are kept, as FILE.1 to FILE.3. If FILE is no journal, or
-  /// that of a running server, it is left alone, and the call fails.
+  /// Fails if FILE is not a journal or belongs to a running server. The journals of the previous
+  /// three starts are kept as FILE.1 to FILE.3.
   real::Result<void> open() override;
   void before(const node::Node& node, const node::Now& now, const node::Input& input) override;
   void after(const node::Node& node, const node::Effects& effects) override;
 
  private:
-  /// Begins FILE.new, with room for `first` bytes and at least as much again.
+  /// Creates and maps FILE.new, with space for at least twice `first` bytes.
   real::Result<void> begin(u64 first);
   real::Result<void> begin_next(const node::Node& node);
   real::Result<void> take_name();
@@ -48,14 +47,14 @@ class JournalFile final : public real::StepWatcher {
   std::string path_;
   u64 bytes_;
   real::Fd file_;
-  std::unique_ptr<GuardedMap> map_;  // null: the journal has ended
+  std::unique_ptr<GuardedMap> map_;  // null once recording has stopped
   u64 used_ = 0;
-  bool named_ = false;                 // the file is FILE, not FILE.new
-  bool waits_ = false;                 // full, and the node has no state yet that could be saved
-  Digest effects_;                     // since the file began
-  std::vector<std::byte> first_head_;  // the first record of the first file
-  std::vector<std::byte> head_;        // and of each later one
-  std::vector<std::byte> record_;      // reused
+  bool named_ = false;                 // the file has been renamed from FILE.new to FILE
+  bool waits_ = false;                 // paused: the file filled up during recovery
+  Digest effects_;                     // digest of the node's effects since this file began
+  std::vector<std::byte> first_head_;  // header record of the first file
+  std::vector<std::byte> head_;        // header record of later files
+  std::vector<std::byte> record_;      // scratch buffer
 };
 
 }  // namespace snowflk::host::cli

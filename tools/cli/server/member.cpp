@@ -1,6 +1,6 @@
-// `snowflk member`: changes who counts in a running cluster.
+// `snowflk member`: membership changes and leadership transfer in a running cluster.
 //
-// Owns the command lines. member_changes.hpp carries out those that take several steps.
+// This file defines the subcommands. member_changes.hpp executes multi-step changes.
 #include <algorithm>
 #include <climits>
 #include <memory>
@@ -22,12 +22,12 @@
 namespace snowflk::host::cli {
 namespace {
 
-constexpr int kGivenUpMax = 4;  // of 9 members
+constexpr int kGivenUpMax = 4;  // the largest minority of a 9-member cluster
 constexpr int kChangedMax = 9;
 
 struct MemberOptions {
   std::vector<unsigned> members;
-  std::vector<unsigned> removed;  // of swap
+  std::vector<unsigned> removed;  // for `member swap`
   std::string address;
   NodeOptions node;
   std::string timeout = "30s";
@@ -47,11 +47,11 @@ Exit give_up(const MemberOptions& options) {
   if (!answer || (answer->is_error() && answer->text.starts_with("TIMEOUT"))) {
     const std::string& why = answer ? answer->text : answer.error().text;
     return report_error(Exit::environment,
-                        "it is unknown whether the members were given up: " + why);
+                        "it is unknown whether the members were excluded from the upgrade: " + why);
   }
-  if (answer->is_error()) return refuse("no member was given up: " + answer->text);
+  if (answer->is_error()) return refuse("no member was excluded from the upgrade: " + answer->text);
   return print_line(
-      "the cluster uses its newest version; a member that was given up takes part again once it is "
+      "the cluster uses its newest version; an excluded member can rejoin once it is "
       "upgraded");
 }
 
@@ -69,7 +69,7 @@ std::vector<NodeId> ascending(const std::vector<unsigned>& numbers) {
   return {ids.begin(), ids.end()};
 }
 
-/// Calls run(contact, timeout, wanted) if the options are right.
+/// Validates the connection and timeout options, then calls run(contact, timeout, wanted).
 template <class Run, class Wanted>
 Exit wait_for(Run run, const MemberOptions& options, const Wanted& wanted) {
   auto contact = contact_for(options.node);
@@ -143,7 +143,7 @@ Exit replace_at(ClusterContact& contact, Duration timeout, const MemberOptions& 
         fmt::format("member {} {}: {}. Is a majority of the others up?", member,
                     unknown ? "may or may not be replaced" : "is not replaced", answer->text));
   }
-  const std::string done = "member " + member + " takes part again, with its new directory";
+  const std::string done = "member " + member + " has rejoined with its new data directory";
   if (can_wait) return await_member(contact, timeout, id, done);
   return print_line(done);
 }
@@ -168,7 +168,7 @@ struct MemberCommands {
     return command;
   }
 
-  /// A command that waits for the end of what it begins.
+  /// Adds a subcommand that waits for its change to complete, and therefore has --timeout.
   CLI::App& add_waiting(const char* name, const char* help, Exit (*run)(const MemberOptions&),
                         const std::string& footer) const {
     auto& command = add(name, help, run);
@@ -181,12 +181,12 @@ struct MemberCommands {
   static CLI::Option* take(CLI::App& command, const char* name, std::vector<unsigned>& numbers,
                            int most) {
     CLI::Option* option = command.add_option(
-        name, numbers, most == 1 ? "The number of the member" : "The numbers of the members");
+        name, numbers, most == 1 ? "The id of the member" : "The ids of the members");
     return option->required()->expected(1, most)->check(CLI::Range(1, INT_MAX));
   }
   void take_allow_weaker(CLI::App& command) const {
     command.add_flag("--allow-weaker", options->allows_weaker,
-                     "Admit a node whose users or TLS guard less than those of the members");
+                     "Admit a node with weaker authentication or TLS settings than the members");
   }
   CLI::Option* take_members(CLI::App& command, int most) const {
     return take(command, "MEMBER", options->members, most);
@@ -199,31 +199,31 @@ void add_changes(const MemberCommands& commands) {
       commands.add_waiting("add", "Add nodes that were started with --join", add_and_remove,
                            "Each becomes a learner, and then a voter once it has caught up.");
   commands.take_members(adds, kChangedMax);
-  adds.add_flag("--learner", options.learner, "Let them stay learners, which do not vote");
+  adds.add_flag("--learner", options.learner, "Keep the new members as non-voting learners");
   commands.take_allow_weaker(adds);
   auto& promotes = commands.add_waiting("promote", "Turn learners into voters", promote_members,
-                                        "It waits until they have caught up.");
+                                        "Waits until the learners have caught up.");
   commands.take_members(promotes, kChangedMax);
   auto& removes =
-      commands.add_waiting("remove", "Remove members for good", remove_members,
-                           "The members need not be running. A leader that is removed hands over "
-                           "to another voter. A number is never used again.");
+      commands.add_waiting("remove", "Remove members permanently", remove_members,
+                           "The members need not be running. A removed leader transfers leadership "
+                           "to another voter. Node ids are never reused.");
   commands.take_members(removes, kChangedMax);
   auto& swaps = commands.add_waiting(
       "swap", "Add some members and remove others, in one change", add_and_remove,
-      "The newcomers are started with --join. The voters change once all have caught up.");
+      "Start the new nodes with --join first. The voters change once all have caught up.");
   MemberCommands::take(swaps, "--add", options.members, kChangedMax)->delimiter(',');
   MemberCommands::take(swaps, "--remove", options.removed, kChangedMax)->delimiter(',');
   commands.take_allow_weaker(swaps);
   auto& moves = commands.add_waiting(
       "address", "Announce the new address of a member", move_member,
-      "A node whose setting peers has an address for the member keeps using that one.");
+      "A node that lists the member in its peers setting keeps using the address given there.");
   commands.take_members(moves, 1)->allow_extra_args(false);
   moves.add_option("ADDRESS", options.address, "HOST:PORT for peers, and @HOST:PORT for clients")
       ->required();
   auto& transfers = commands.add_waiting(
-      "transfer", "Let the leader hand over to another voter", hand_over,
-      "Without a number, the leader chooses. Writes wait until the next one leads.");
+      "transfer", "Transfer leadership to another voter", hand_over,
+      "Without MEMBER, the leader chooses its successor. Writes wait during the transfer.");
   commands.take_members(transfers, 1)->required(false);
 }
 
@@ -235,22 +235,22 @@ void add_member(CLI::App& root, Action& action) {
   members.require_subcommand(1);
   const MemberCommands commands{.parent = members, .action = action};
   auto& lists =
-      commands.add("list", "Show the members, and the nodes that wait to be added", list_members);
+      commands.add("list", "Show the members, and the nodes waiting to be added", list_members);
   lists.add_flag("--json", commands.options->json, "Print one JSON object instead of text");
   add_changes(commands);
   auto& replaces = commands.add_waiting(
-      "replace", "Admit a member whose disk was lost, or set back to an older copy", replace,
+      "replace", "Readmit a member whose disk was lost or rolled back to an older copy", replace,
       "Start the member with --join and --node-id on its new disk first. A majority of the others "
-      "must be up. It waits until the member has caught up. It is refused if the member takes part "
-      "already.");
+      "must be up. The command waits until the member has caught up, and fails if the member is "
+      "already active.");
   commands.take_members(replaces, 1);
   commands.take_allow_weaker(replaces);
-  auto& gives_up = commands.add(
-      "give-up", "Use the newest version without members that were not upgraded", give_up);
+  auto& gives_up =
+      commands.add("give-up", "Finish a rolling upgrade without waiting for some members", give_up);
   commands.take_members(gives_up, kGivenUpMax);
   gives_up.footer(
-      "New commands wait until all members run the version that has them. Name all members that "
-      "will not be upgraded soon. Each takes part again once it is upgraded.");
+      "New commands are enabled only when all members support them. Name all members that "
+      "will not be upgraded soon. Each can rejoin once it is upgraded.");
 }
 
 }  // namespace snowflk::host::cli

@@ -39,7 +39,7 @@ Exit await_member(real::ClusterContact& contact, Duration timeout, NodeId id,
     if (auto wait = real::wait_for_member(id, committed, view, leader)) return *std::move(wait);
     const std::vector<std::string> problems = problems_of(view);
     if (problems.empty()) return {StepKind::done, done};
-    // The others learn of the new leader in a moment. What lasts longer has another cause.
+    // Give the other members a moment to learn of the leader. Report problems that outlast this.
     const Instant now = real::monotonic_now();
     caught_up = std::min(caught_up, now);
     if (now - caught_up < std::min(timeout / 2, real::kDoubtPatience)) {

@@ -1,4 +1,4 @@
-// Follows a plan of real/client/member_plans.hpp for `snowflk member`, and prints its steps.
+// Executes a multi-step membership change (real/client/member_plans.hpp) and prints its progress.
 #pragma once
 
 #include <string>
@@ -8,7 +8,7 @@
 
 namespace snowflk::host::cli {
 
-/// Executes `plan`, and prints its steps and its outcome. `timeout`: without progress.
+/// Executes `plan`, and prints its steps and its outcome. Fails after `timeout` without progress.
 Exit print_plan(real::ClusterContact& contact, Duration timeout, const real::Planner& plan);
 /// Waits until the replaced member `id` has caught up, and prints `done`.
 Exit await_member(real::ClusterContact& contact, Duration timeout, NodeId id,

@@ -1,4 +1,4 @@
-// `snowflk merge`: a running node gives back the space of what was overwritten or deleted.
+// `snowflk merge`: makes a running node reclaim the space of overwritten and deleted values.
 #include <memory>
 #include <string>
 
@@ -15,7 +15,7 @@ namespace {
 
 struct Space {
   u64 bytes = 0;
-  bool busy = false;  // the node takes a snapshot or merges
+  bool busy = false;  // a snapshot or a merge is in progress
 };
 
 real::Result<Space> ask_for_space(real::ClusterContact& client, const std::string& at) {
@@ -55,7 +55,8 @@ void add_merge_files(CLI::App& root, Action& action) {
   const auto node = std::make_shared<NodeOptions>();
   add_node_options(command, *node, "The client address of the node");
   command.footer(
-      "A node merges by itself when its files are twice as large as its live data. This command "
+      "A node merges automatically when its files are twice as large as its live data. This "
+      "command "
       "merges each file of which at least an eighth is dead. The node keeps serving. The Redis "
       "command BGREWRITEAOF does the same.");
   set_action(command, action, node, run);

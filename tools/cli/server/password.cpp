@@ -1,4 +1,4 @@
-// `snowflk password`: prints a line for the file of users.
+// `snowflk password`: prints a users file entry with a salted password hash.
 #include <unistd.h>
 
 #include <memory>
@@ -50,7 +50,8 @@ void add_password(CLI::App& root, Action& action) {
                   "read, write or admin; each includes those before it")
       ->capture_default_str();
   command.footer(
-      "The password is asked for, or is the first line of standard input. The printed line holds a "
+      "The password is prompted for, or is the first line of standard input. The printed line "
+      "holds a "
       "salted hash of it. Add that line to the file at each node, and send the nodes SIGHUP.");
   set_action(command, action, options, print_user);
 }

@@ -1,4 +1,4 @@
-// Reads a password from standard input. No command takes one as an argument, where others see it.
+// Reads a password from standard input. Command-line arguments would be visible to other users.
 #pragma once
 
 #include <string>

@@ -1,7 +1,7 @@
-// `snowflk serve`: one node of a cluster, until it is asked to stop.
+// `snowflk serve`: runs one node of a cluster until it is asked to stop.
 //
-// Owns the order in which the configuration is read: the file, then the environment, then the
-// flags. real/config/config.hpp owns the keys and their values.
+// Settings come from the file, then the environment, then the flags; later sources win. They are
+// defined in real/config/config.hpp.
 #include <unistd.h>
 
 #include <algorithm>
@@ -40,16 +40,16 @@ struct ServeOptions {
   std::string file;
   bool bootstrap = false;
   bool trusts_state = false;
-  int samples = -1;                             // a descriptor
+  int samples = -1;                             // the socket passed with --samples-fd, or -1
   std::map<std::size_t, std::string> settings;  // the given flags, by their index in real::keys()
 };
 
-/// What the process has besides its server. The signals' thread may write a line, so it ends first.
+/// Process-wide services. The signal thread may log, so `signals` is destroyed before `errors`.
 struct ServingProcess {
   real::LogWriter errors{STDERR_FILENO};
   ServerSignals signals;
 
-  /// Prints a sentence in the form of the log, whatever its level is set to.
+  /// Prints a message in the configured log format, regardless of the log level.
   void tell(const real::Config& config, real::LogLevel level, const std::string& text) {
     if (config.log_format == "json") {
       errors.write(real::json_log_line(level, config.options.self, text) + "\n");
@@ -66,8 +66,8 @@ bool is_service_variable(std::string_view name, std::string_view value) {
          name.contains("_PORT_") || (name.ends_with("_PORT") && value.contains("://"));
 }
 
-/// Refuses a variable that looks like a mistyped key. Other variables with the prefix may belong to
-/// somebody else, so they only cause a message.
+/// Rejects a SNOWFLK_* environment variable that looks like a misspelled setting. Other unknown
+/// ones may belong to other tools, so they are only logged.
 real::Result<void> judge_unknown_variables(const real::Config& config, ServingProcess& process) {
   constexpr std::string_view kPrefix = "SNOWFLK_";
   std::vector<std::string> known;
@@ -127,7 +127,7 @@ real::Result<std::unique_ptr<real::Server>> start_server(real::Config config,
                                                  .on_loaded = [] { notify_systemd("READY=1"); }});
 }
 
-/// The failure is lasting if a restart does not help.
+/// Runs the node until it stops. A failure is marked `lasting` if a restart would not help.
 real::Result<void> run_node(real::Config& config, const ServeOptions& options,
                             ServingProcess& process) {
   using real::lasting_failure;
@@ -137,7 +137,7 @@ real::Result<void> run_node(real::Config& config, const ServeOptions& options,
   if (auto learned = real::learn_of_cluster(config, warning); !learned) return learned;
   if (!warning.empty()) process.tell(config, real::LogLevel::warn, warning);
   if (auto settled = real::settle(config); !settled) return lasting_failure(settled.error().text);
-  std::error_code missing;  // if it cannot be reached either, opening it says why
+  std::error_code missing;  // ignored: access errors are reported when the directory is opened
   const auto place = std::filesystem::status(config.data_dir, missing);
   if (std::filesystem::exists(place) && !std::filesystem::is_directory(place)) {
     return lasting_failure(fmt::format("{} is not a directory", config.data_dir));
@@ -175,7 +175,7 @@ Exit serve(const Target& target, const ServeOptions& options) {
   return ended.error().lasting ? Exit::usage : Exit::environment;
 }
 
-/// Empty for a text, which tools/cli/base/help_table.cpp names.
+/// The value placeholder for --help. Those of strings are in tools/cli/base/help_table.cpp.
 std::string value_name_of(const real::Slot& slot) {
   return std::visit(
       Overloaded{[](std::vector<real::Member>*) { return "N=HOST:PORT,..."; },
@@ -186,7 +186,7 @@ std::string value_name_of(const real::Slot& slot) {
       slot);
 }
 
-/// Its meaning, its default if it has one, and its environment variable.
+/// A setting's help text: its description, its default if any, and its environment variable.
 std::string help_of_setting(const real::Key& key, const real::Config& defaults) {
   const std::string value = real::show(defaults, key);
   const std::string shown = value.empty() || value == "0" ? "" : " [" + value + "]";
@@ -205,7 +205,7 @@ void add_serve(CLI::App& root, Action& action) {
   command.add_flag("--trust-state", options->trusts_state,
                    "Trust this node's state although no majority has confirmed it, so that the "
                    "node sends its snapshot to others");
-  command.add_option(kSamplesFlag, options->samples)->group("");  // Only the demo gives it.
+  command.add_option(kSamplesFlag, options->samples)->group("");  // hidden; used by the demo
   real::Config defaults;
   for (std::size_t i = 0; i < real::keys().size(); ++i) {
     const auto& key = real::keys()[i];

@@ -29,7 +29,7 @@ sigset_t signals_of_server() {
   return set;
 }
 
-/// Negative: none has come.
+/// Waits for a signal and returns its number, or -1 on timeout or interruption.
 int next_signal(Instant until) {
   const sigset_t set = signals_of_server();
   if (until == kNever) return ::sigwaitinfo(&set, nullptr);
@@ -43,7 +43,7 @@ int next_signal(Instant until) {
 real::Result<void> ServerSignals::start() {
   const sigset_t set = signals_of_server();
   ::pthread_sigmask(SIG_BLOCK, &set, nullptr);
-  ::signal(SIGXFSZ, SIG_IGN);  // A file beyond `ulimit -f` is then a failed call like any other.
+  ::signal(SIGXFSZ, SIG_IGN);  // Exceeding `ulimit -f` then gives an ordinary I/O error.
   ready_ = real::Fd{::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
   if (!ready_.open()) return real::fail_errno("make an eventfd");
   return real::start_thread(thread_, [this] { watch(); });
@@ -56,7 +56,7 @@ ServerSignals::~ServerSignals() {
   thread_.join();
 }
 
-// Ending the process loses nothing: all that the node has acknowledged is durable.
+// An abrupt exit is safe, because every acknowledged write is already durable.
 void ServerSignals::watch() {
   for (Instant end = kNever; real::monotonic_now() < end;) {
     const int signal = next_signal(end);
@@ -71,15 +71,15 @@ void ServerSignals::watch() {
     if (signal == SIGUSR1 || signal == SIGUSR2) cut_ = signal;
     ::eventfd_write(ready_.get(), 1);
   }
-  real::log(LogLevel::warn, "the node has not stopped in time, so the process ends now");
-  real::sleep_for(kLastMoment);  // for that line
+  real::log(LogLevel::warn, "the node has not stopped in time, so the process exits now");
+  real::sleep_for(kLastMoment);  // Let the log writer flush the warning.
   std::_Exit(0);
 }
 
 void ServerSignals::pass_on(real::Server& server, bool may_cut) {
   eventfd_t count = 0;
   ::eventfd_read(ready_.get(), &count);
-  if (reloads_.exchange(false)) std::ignore = server.reload();  // It logs the outcome.
+  if (reloads_.exchange(false)) std::ignore = server.reload();  // reload() logs its result.
   for (u32 left = stops_.exchange(0); left > 0; --left) {
     notify_systemd("STOPPING=1");
     server.stop();
@@ -103,7 +103,7 @@ void notify_systemd(std::string_view state) {
   sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};
   const std::size_t size = offsetof(sockaddr_un, sun_path) +
                            std::string_view{name}.copy(address.sun_path, sizeof address.sun_path);
-  if (address.sun_path[0] == '@') address.sun_path[0] = '\0';  // the abstract namespace
+  if (address.sun_path[0] == '@') address.sun_path[0] = '\0';  // Linux abstract socket
   const real::Fd fd{::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0)};
   if (!fd.open() ||
       ::sendto(fd.get(), state.data(), state.size(), 0, reinterpret_cast<const sockaddr*>(&address),

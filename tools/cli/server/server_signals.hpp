@@ -1,4 +1,4 @@
-// What signals mean to `snowflk serve`, and what it tells systemd.
+// Signal handling and systemd notification for `snowflk serve`.
 #pragma once
 
 #include <atomic>
@@ -13,8 +13,8 @@ class Server;
 
 namespace snowflk::host::cli {
 
-/// Takes the signals on a thread of its own, and passes them to the server's loop. If the process
-/// does not end in time after a request to stop, that thread ends it, whatever hangs.
+/// Receives signals on a dedicated thread and forwards them to the server's event loop. If a
+/// graceful shutdown takes too long, that thread exits the process, even if the loop hangs.
 class ServerSignals {
  public:
   ServerSignals() = default;
@@ -22,14 +22,15 @@ class ServerSignals {
   ServerSignals& operator=(const ServerSignals&) = delete;
   ~ServerSignals();
 
-  /// Blocks the signals for good. Threads that begin later inherit that.
+  /// Starts the signal thread, and blocks the signals in this thread and all that it creates later.
   real::Result<void> start();
-  /// From now on a stop may take so long. Before this call, it ends the process at once.
+  /// Sets the shutdown timeout. Until this is called, SIGTERM and SIGINT exit immediately.
   void allow_for_stop(Duration span) { stop_ns_ = span.value; }
 
-  /// It can be read while signals wait.
+  /// An eventfd that is readable while signals are pending.
   [[nodiscard]] int descriptor() const { return ready_.get(); }
-  /// Acts on the signals that wait. `may_cut`: the setting cut_signals.
+  /// Handles the pending signals. `may_cut` (the cut_signals setting) lets SIGUSR1 partition the
+  /// node from its peers, and SIGUSR2 heal the partition.
   void pass_on(real::Server& server, bool may_cut);
 
  private:
@@ -38,7 +39,7 @@ class ServerSignals {
   real::Fd ready_;
   std::atomic<i64> stop_ns_ = 0;
   std::atomic<bool> is_over_ = false;
-  // The signals that wait.
+  // Pending signals.
   std::atomic<u32> stops_ = 0;
   std::atomic<bool> reloads_ = false;
   std::atomic<int> cut_ = 0;  // SIGUSR1 or SIGUSR2, whichever came last

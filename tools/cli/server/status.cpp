@@ -1,4 +1,4 @@
-// `snowflk status`: one table for a running cluster, from any of its nodes.
+// `snowflk status`: shows the state of all nodes, by querying any one of them.
 #include <memory>
 
 #include <CLI/CLI.hpp>
@@ -22,7 +22,9 @@ struct StatusOptions {
 Exit show_cluster(ClusterContact& contact, const StatusOptions& options, Output& out) {
   auto view = contact.look();
   // A member that has just started or joined may need a second to reach all others.
-  for (int looks = 0; looks < 6 && view && lacks_link(*view) && !options.watch; ++looks) {
+  constexpr int kLinkRetries = 6;
+  for (int looks = 0; looks < kLinkRetries && view && lacks_link(*view) && !options.watch;
+       ++looks) {
     real::sleep_for(milliseconds(250));
     view = contact.look();
   }
@@ -61,7 +63,7 @@ void add_status(CLI::App& root, Action& action) {
   const auto options = std::make_shared<StatusOptions>();
   add_node_options(command, options->node, "The client address of any node");
   command.add_flag("--json", options->json, "Print one JSON object instead of text");
-  command.add_flag("--watch", options->watch, "Show it again each second, until Ctrl-C");
+  command.add_flag("--watch", options->watch, "Refresh every second, until Ctrl-C");
   set_action(command, action, options, run);
 }
 

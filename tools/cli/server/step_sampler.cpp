@@ -22,7 +22,7 @@ using sim::page::Weight;
 constexpr Duration kFrameSampleGap = milliseconds(700);
 constexpr Duration kStateBudgetTime = milliseconds(100);
 constexpr u32 kStateBudget = 100;
-/// The rest of the socket's buffer is kept for samples that tell more than the state.
+/// State-only samples may fill this much of the socket buffer. The rest is reserved for events.
 constexpr int kStateQueueBytes = 100'000;
 
 void add_clause(std::string& text, std::string_view more) {
@@ -42,7 +42,7 @@ bool is_headline(const node::Event& event) {
                    node::SnapshotReceived>(event);
 }
 
-/// What a step did besides appending entries, which a busy node does too often.
+/// Describes a step's events. Log appends are only flagged, because a busy node has too many.
 struct StepPhrases {
   std::string text;
   std::string headline;

@@ -1,6 +1,6 @@
-// Tells `snowflk demo` what a node does: each step that is worth a sentence, a few of the frames
-// that arrive, and each change of the node's state, up to a thousand a second. A sample leaves
-// before the step's messages do, so the demo never sees an effect before its cause.
+// Streams a node's activity to `snowflk demo`: every notable step, a sample of incoming messages,
+// and up to a thousand state changes a second. A sample is sent before the step's messages, so the
+// demo never sees an effect before its cause.
 //
 // A sample is one packet on a socket that the node inherits from the demo. The node never waits for
 // the demo: if the socket is full, the sample is dropped. Each sample has the whole state, so the
@@ -21,40 +21,40 @@ namespace snowflk::host::cli {
 /// The option of `serve` that names the socket's descriptor.
 inline constexpr const char* kSamplesFlag = "--samples-fd";
 
-/// The entries from `first` on have this term, up to the next such row.
+/// The first log index of a run of entries with the same term.
 struct TermStart {
   u32 first = 0;
   u32 term = 0;
   friend bool operator==(const TermStart&, const TermStart&) = default;
 };
 
-/// A node after one step. Both ends of the socket are the same program, so it is sent as it is.
+/// A node's state after a step. Sent as raw bytes, because both ends run the same binary.
 struct Sample {
-  using Text = std::array<char, 240>;  // ends at its first zero
+  using Text = std::array<char, 240>;  // NUL-terminated
 
   Instant at;
-  Instant election = kNever;  // when its election timer runs out
-  Instant lease = kLongAgo;   // when its lease ends
+  Instant election = kNever;  // election deadline
+  Instant lease = kLongAgo;   // when the leader lease expires
   sim::page::NodeFacts row;
   u8 node = 0;
-  // These are the members of sim::page::Event.
+  // Copied from sim::page::Event.
   u8 peer = 0;
   u8 message = 0;
   sim::page::Answer answer = sim::page::Answer::none;
   u8 entries = 0;
   sim::page::Weight weight = sim::page::Weight::routine;
   Text text{};
-  Text headline{};  // what the step did about damage or a snapshot
+  Text headline{};  // banner text, if the step involved corruption, repair or a snapshot install
   u8 term_count = 0;
   u8 file_count = 0;
-  std::array<TermStart, 16> terms{};  // of the end of its log, the newest first
+  std::array<TermStart, 16> terms{};  // the log's most recent terms, newest first
   std::array<bitcask::FileId, 32> files{};
 };
 static_assert(std::is_trivially_copyable_v<Sample>);
 
 class StepSampler final : public real::StepWatcher {
  public:
-  /// `next` sees all steps too. It may be null.
+  /// Forwards all calls to `next`, unless it is null.
   StepSampler(int socket, std::unique_ptr<real::StepWatcher> next)
       : socket_(socket), next_(std::move(next)) {}
 
@@ -63,19 +63,20 @@ class StepSampler final : public real::StepWatcher {
   void after(const node::Node& node, const node::Effects& effects) override;
 
  private:
-  /// Whether no frame like that of this step has been sampled for a while.
+  /// Rate limiter: true if no similar message was sampled recently.
   bool takes_frame(const sim::page::Event& event, bool had_effect);
-  /// Whether there is room for a sample that tells nothing but the state.
+  /// Rate limiter for samples that carry only a state change.
   bool takes_state();
 
   int socket_;
   std::unique_ptr<real::StepWatcher> next_;
   Instant now_;
-  node::FrameReceived frame_;  // of this step; from nobody: it has none
-  /// By peer, kind, answer, whether it has entries, and whether an answer had an effect.
+  node::FrameReceived frame_;  // the message received in this step; its sender is 0 if none
+  /// The earliest time of the next sample, keyed by peer, message type, response type, whether it
+  /// carries entries, and whether the response had an effect.
   std::map<std::tuple<u8, u8, sim::page::Answer, bool, bool>, Instant> next_frame_at_;
   Instant budget_ends_ = kLongAgo;
-  u32 budget_ = 0;  // of samples of the state
+  u32 budget_ = 0;  // state-only samples left in the current interval
   Sample last_;
 };
 
