@@ -15,7 +15,7 @@ void Raft::on(Instant now, NodeId from, const AppendEntries& m, const Entries& e
   // 1. "Reply false if term < currentTerm (§5.1)"
   if (m.term < hard_state_.current_term) return refuse(from, m, out);
 
-  SNOWFLK_ASSERT(role_ != Role::leader);  // Election Safety: one leader a term.
+  SNOWFLK_ASSERT(role_ != Role::leader);  // Election Safety: one leader per term.
   // "If AppendEntries RPC received from new leader: convert to follower"
   become_follower(now, from, out);
   leader_heard_at_ = now;
@@ -29,7 +29,7 @@ void Raft::on(Instant now, NodeId from, const AppendEntries& m, const Entries& e
   }
 
   const LogIndex configured = configuration_index();
-  store(m.prev_log_index, entries.infos, out);  // 3. and 4.
+  store(m.prev_log_index, entries.infos, out);  // Rules 3 and 4.
   adopt_configurations(entries, configured, out);
   const LogIndex match = m.prev_log_index + m.entry_count;
   SNOWFLK_MAYBE(match < log_.last_index());  // A newer message came first, or our tail conflicts.
@@ -57,7 +57,7 @@ void Raft::store(LogIndex prev, std::span<const EntryInfo> entries, Output& out)
     skipped += 1;
   }
   SNOWFLK_MAYBE(skipped > 0);
-  // The log has them all: a delayed message must not truncate the entries after them.
+  // All entries are already present. A delayed message must not truncate later ones.
   if (skipped == entries.size()) return;
 
   const LogIndex first = prev + skipped + 1;
@@ -80,12 +80,11 @@ void Raft::store(LogIndex prev, std::span<const EntryInfo> entries, Output& out)
       EntriesAppended{.first = first, .count = out.stored.count, .last_term = log_.last_term()});
 }
 
-/// Tells the leader the last index at which the logs can agree, so that each refusal skips a whole
-/// term and not a single entry (§5.3: "the follower can include the term of the conflicting
-/// entry").
+/// Rejects `m` with a hint: the last index at which the logs can match. This lets the leader skip a
+/// whole term per rejection (§5.3: "the follower can include the term of the conflicting entry").
 void Raft::refuse(NodeId from, const AppendEntries& m, Output& out) {
   const LogIndex bound = log_.agreement_bound(m.prev_log_index, m.prev_log_term);
-  SNOWFLK_MAYBE(m.prev_log_index <= log_.last_index());  // Another term, or no entry there.
+  SNOWFLK_MAYBE(m.prev_log_index <= log_.last_index());  // Term conflict, or missing entry.
   send(from, Gate::durable,
        AppendEntriesReply{.term = hard_state_.current_term,
                           .success = false,

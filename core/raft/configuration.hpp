@@ -1,14 +1,14 @@
-// Who belongs to a cluster, who votes, and what a majority is (thesis §4).
+// A cluster configuration: its voters, learners and quorums (thesis §4).
 //
 // A configuration is joint while its voters change: then "agreement (for elections and entry
 // commitment) requires separate majorities from both the old and new configurations" (§6). A
-// learner gets the log, and counts in no majority.
+// learner receives the log but is part of no quorum.
 //
-//   configuration  = highest u32 | count u32 | member[count]          since minor 5; ascending
+//   configuration  = highest u32 | count u32 | member[count]    protocol version 5+; sorted by id
 //   member         = id u32 | is_voter bool | is_outgoing bool | directory u64 | address bytes
 //   highest:     the highest id that a member has ever had
 //   is_outgoing: a voter of the old configuration. A member with neither flag is a learner
-//   directory:   the one with which the member has joined; 0 for a founder
+//   directory:   the data directory id with which the member joined; 0 for an initial member
 #pragma once
 
 #include <algorithm>
@@ -26,70 +26,69 @@ inline constexpr std::size_t kAddressBytesMax = 600;
 
 struct Member {
   NodeId id;
-  bool is_voter = false;     // while joint: in the new configuration
-  bool is_outgoing = false;  // only while joint: it is a voter of the old configuration
-  // Raft only carries these two.
-  u64 directory = 0;      // with which it joined; 0: it is a member since index 0
-  std::string address{};  // empty: not known
+  bool is_voter = false;     // if joint, a voter in C_new
+  bool is_outgoing = false;  // only if joint: a voter in C_old
+  // The following fields are opaque to Raft.
+  u64 directory = 0;      // data directory id when it joined; 0 for an initial member
+  std::string address{};  // empty if unknown
 
   [[nodiscard]] bool votes() const { return is_voter || is_outgoing; }
   SNOWFLK_STATE(id, is_voter, is_outgoing, directory, address);
   friend bool operator==(const Member&, const Member&) = default;
 };
 
-/// A copyable value.
 class Configuration {
  public:
   Configuration() = default;
-  /// REQUIRES: `voters` are ascending.
+  /// REQUIRES: `voters` is sorted.
   explicit Configuration(const std::vector<NodeId>& voters);
-  /// Nothing unless `members` are ascending, not above `highest`, and within the limits, and one of
-  /// them is a voter.
+  /// Returns nullopt unless `members` is sorted by id, has no id above `highest`, is within the
+  /// size limits and includes a voter.
   static std::optional<Configuration> of(std::vector<Member> members, NodeId highest);
 
-  /// The payload of an entry. Any bytes can be decoded.
+  /// Decodes an entry's payload, or returns nullopt if it is malformed. Safe on arbitrary input.
   static std::optional<Configuration> decode(Bytes payload);
   void encode(std::vector<std::byte>& out) const;
   [[nodiscard]] u32 encoded_bytes() const;
 
-  // These two have the same order.
+  // Both are sorted by node id.
   [[nodiscard]] const std::vector<Member>& members() const { return members_; }
   [[nodiscard]] const std::vector<NodeId>& ids() const { return ids_; }
   /// The highest id that a member has ever had.
   [[nodiscard]] NodeId highest() const { return highest_; }
 
-  /// The place of `node` in members(); their number if it is none.
+  /// The index of `node` in members(), or members().size() if it is not a member.
   [[nodiscard]] std::size_t position(NodeId node) const {
     const std::size_t guess = node.value - 1;  // In most clusters the ids are 1, 2, 3 and so on.
     if (guess < ids_.size() && ids_[guess] == node) return guess;
     return static_cast<std::size_t>(std::ranges::find(ids_, node) - ids_.begin());
   }
-  /// Null: `node` is no member.
+  /// Returns null if `node` is not a member.
   [[nodiscard]] const Member* find(NodeId node) const {
     return has(node) ? &members_[position(node)] : nullptr;
   }
   [[nodiscard]] bool has(NodeId node) const { return position(node) < ids_.size(); }
-  /// Whether `node` counts in any majority.
+  /// Whether `node` is a voter in C_old or C_new.
   [[nodiscard]] bool votes(NodeId node) const {
     return ((voters_ | outgoing_) >> position(node) & 1U) != 0;
   }
-  /// Whether `node` is a voter, and stays one when this configuration is not joint any more.
+  /// Whether `node` is a voter, and remains one after a joint configuration ends.
   [[nodiscard]] bool stays_voter(NodeId node) const {
     return (voters_ >> position(node) & 1U) != 0;
   }
   [[nodiscard]] bool is_joint() const { return outgoing_ != 0; }
-  /// Whether no other node than `node` votes.
+  /// Whether `node` is the sole voter.
   [[nodiscard]] bool is_only_voter(NodeId node) const {
     return (voters_ | outgoing_) == 1U << position(node);
   }
 
-  /// The highest value that a majority has reached. reached(position) gives that of each voter.
+  /// The highest value that a quorum has reached, where reached(position) is a voter's value.
   template <class Reached>
   [[nodiscard]] auto majority_at(Reached reached) const {
     const auto of_voters = reached_among(voters_, reached);
     return is_joint() ? std::min(of_voters, reached_among(outgoing_, reached)) : of_voters;
   }
-  /// The same with reached(id).
+  /// Like majority_at(), but calls reached(id).
   template <class Reached>
   [[nodiscard]] auto majority_reached(Reached reached) const {
     return majority_at([&](std::size_t at) { return reached(ids_[at]); });
@@ -102,17 +101,17 @@ class Configuration {
   [[nodiscard]] bool is_majority(VoteSet votes) const {
     return majority_at([&](std::size_t at) { return votes.contains(at); });
   }
-  /// Whether a majority is left without `node`.
+  /// Whether the other voters can form a quorum without `node`.
   [[nodiscard]] bool can_spare(NodeId node) const {
     return holds_for_majority([&](NodeId voter) { return voter != node; });
   }
 
-  /// How many nodes are voters in just one of the two.
+  /// Number of voters that `next` adds or removes.
   [[nodiscard]] std::size_t voters_changed_by(const Configuration& next) const;
-  /// The joint configuration that leads to `next`; nothing if it had too many members. REQUIRES:
-  /// neither is joint.
+  /// Returns the joint configuration for a change to `next`, or nullopt if it would have too many
+  /// members. REQUIRES: neither configuration is joint.
   [[nodiscard]] std::optional<Configuration> joint_with(const Configuration& next) const;
-  /// The configuration that follows a joint one. It lacks the voters that were only outgoing.
+  /// Returns C_new for this joint configuration, dropping the voters that are only in C_old.
   [[nodiscard]] Configuration after_joint() const;
 
   friend bool operator==(const Configuration&, const Configuration&) = default;
@@ -133,14 +132,14 @@ class Configuration {
 
   std::vector<Member> members_;
   NodeId highest_;
-  // These follow from members_.
+  // Derived from `members_`.
   std::vector<NodeId> ids_;
-  u32 voters_ = 0;  // positions, as bits
+  u32 voters_ = 0;  // bit mask, by position
   u32 outgoing_ = 0;
   SNOWFLK_STATE(members_, highest_, ids_, voters_, outgoing_);
 };
 
-/// An entry of the kind `configuration`.
+/// A configuration and the index of its log entry.
 struct Configured {
   LogIndex index;
   Configuration configuration;

@@ -1,9 +1,10 @@
-// Messages that no correct server sends: they would break one of Figure 3's properties here, or
-// they answer a request that was never made.
+// Detects messages that no correct server sends: they would violate a property of Figure 3, or they
+// answer a request that was never made.
 //
-// Raft asserts these properties, and a peer that lies, or has lost its stored state, must not make
-// an assertion fail here. So its message is refused, and an event reports it. In a simulated
-// cluster, where nobody lies, that event is a violation.
+// The implementation asserts those properties, and a peer that is faulty or has lost its state must
+// not be able to crash this server. Such messages are dropped and reported as events. The simulator
+// has no Byzantine nodes, so it treats that event as a violation. This is not Byzantine fault
+// tolerance: false messages that are consistent with the local state are accepted.
 #include "core/raft/raft.hpp"
 
 namespace snowflk::raft {
@@ -12,8 +13,8 @@ std::optional<Contradiction> Raft::contradiction(NodeId from, const Message& mes
                                                  std::span<const EntryInfo> entries) const {
   const Term current = hard_state_.current_term;
   const Term term = std::visit([](const auto& m) { return m.term; }, message);
-  // Each election raises the term by one. After a jump to the highest term that a number can hold,
-  // no election could follow.
+  // Each election raises the term by one. A jump to the maximum term would prevent all further
+  // elections.
   if (term.value > current.value + kTermLeapMax) return Contradiction::leaps_in_terms;
   if (const auto* append = std::get_if<AppendEntries>(&message)) {
     return contradiction_of(from, *append, entries);
@@ -22,8 +23,8 @@ std::optional<Contradiction> Raft::contradiction(NodeId from, const Message& mes
                                       : std::optional(Contradiction::answers_what_was_not_asked);
 }
 
-/// A positive reply answers a request of ours, so its term is not above ours. (A refusal may carry
-/// a newer term.)
+/// A positive reply answers one of our requests, so its term cannot exceed ours. A rejection may
+/// carry a newer term.
 bool Raft::answers_our_request(const Message& message) const {
   const Term current = hard_state_.current_term;
   const bool leads = role_ == Role::leader;
@@ -46,7 +47,7 @@ bool Raft::answers_our_request(const Message& message) const {
 
 std::optional<Contradiction> Raft::contradiction_of(NodeId from, const AppendEntries& m,
                                                     std::span<const EntryInfo> entries) const {
-  if (m.term < hard_state_.current_term) return std::nullopt;  // Refused by its term.
+  if (m.term < hard_state_.current_term) return std::nullopt;  // Rejected later as stale.
   // Election Safety: "at most one leader can be elected in a given term."
   const NodeId known = leader_of_term(m.term);
   if (!known.nobody() && known != from) return Contradiction::second_leader_of_a_term;

@@ -1,4 +1,4 @@
-// §5.2 and §5.4.1: who may lead. Timeouts, votes, pre-votes (thesis §9.6), check-quorum (§6.2).
+// Leader election (§5.2, §5.4.1), with PreVote (thesis §9.6) and CheckQuorum (thesis §6.2).
 #include <algorithm>
 #include <utility>
 
@@ -22,7 +22,7 @@ void Raft::on(Instant now, NodeId from, const RequestVote& m, Output& out) {
   SNOWFLK_MAYBE(log_.up_to_date(m.last_log_term, m.last_log_index));
   if (granted) {
     SNOWFLK_ASSERT(role_ == Role::follower || role_ == Role::pre_candidate);
-    SNOWFLK_MAYBE(hard_state_.voted_for == from);  // The request may come twice, and late.
+    SNOWFLK_MAYBE(hard_state_.voted_for == from);  // The request may be a duplicate.
     role_ = Role::follower;
     const bool anew = hard_state_.voted_for.nobody();
     hard_state_.voted_for = from;
@@ -31,7 +31,7 @@ void Raft::on(Instant now, NodeId from, const RequestVote& m, Output& out) {
     reset_election_deadline(now);
     if (anew) out.events.emplace_back(VoteGranted{.term = m.term, .candidate = from});
   }
-  // Durable first: a voter that forgot its vote in a crash could vote again in the same term.
+  // Persist before replying: a voter that lost its vote in a crash could vote twice in a term.
   send(from, Gate::durable,
        RequestVoteReply{.term = hard_state_.current_term, .vote_granted = granted}, out);
 }
@@ -45,14 +45,14 @@ void Raft::on(Instant now, NodeId from, const RequestVoteReply& m, Output& out) 
   if (count_vote(from)) become_leader(now, out);
 }
 
-/// Returns whether a majority has granted its votes.
+/// Records a granted vote. Returns true if there is now a quorum.
 bool Raft::count_vote(NodeId voter) {
   const Configuration& members = configuration();
   if (members.has(voter)) votes_.add(members.position(voter));
   return members.is_majority(votes_);
 }
 
-/// §5.4.1: whether a candidate whose log ends so can have all committed entries.
+/// The election restriction (§5.4.1): whether a candidate with this last entry may get our vote.
 bool Raft::is_eligible(Term last_term, LogIndex last_index) const {
   const bool has_required =
       std::pair{last_term, last_index} >= std::pair{required_.term, required_.last};
@@ -73,8 +73,7 @@ void Raft::on(Instant now, NodeId from, const PreVote& m, Output& out) {
   const bool granted = m.term > hard_state_.current_term && !hears_leader(now) &&
                        is_eligible(m.last_log_term, m.last_log_index) && !is_promised(now);
   SNOWFLK_MAYBE(hears_leader(now));
-  // A refusal carries our term: a candidate that is behind adopts it, and asks again for a newer
-  // one.
+  // A rejection carries our term, so that a lagging pre-candidate adopts it and retries.
   const Term term = granted ? m.term : hard_state_.current_term;
   send(from, Gate::durable, PreVoteReply{.term = term, .vote_granted = granted}, out);
 }
@@ -119,8 +118,8 @@ void Raft::start_election(Instant now, Output& out, bool is_transfer) {
   // A candidate's vote for itself counts once it is durable, like any other.
   send(options_.self, Gate::durable,
        RequestVoteReply{.term = hard_state_.current_term, .vote_granted = true}, out);
-  // "Send RequestVote RPCs to all other servers". Durable first: a candidate that forgot its vote
-  // for itself could vote for another in the same term.
+  // "Send RequestVote RPCs to all other servers". Persist first: a candidate that lost its
+  // self-vote in a crash could vote for another server in the same term.
   const TransferVote urged{.term = hard_state_.current_term,
                            .last_log_index = log_.last_index(),
                            .last_log_term = log_.last_term()};

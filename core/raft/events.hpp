@@ -1,4 +1,4 @@
-// Raft's events: elections, votes, changes of the log, commits.
+// Raft's events: elections, votes, log changes and commits.
 #pragma once
 
 #include <variant>
@@ -20,7 +20,7 @@ struct ElectionStarted {
   Term term;
   SNOWFLK_FIELDS(ElectionStarted, term);
 };
-/// The server has decided to vote. Its reply leaves once the vote is durable.
+/// The server granted its vote. The reply is sent once the vote is durable.
 struct VoteGranted {
   static constexpr std::string_view kName = "vote_granted";
   Term term;
@@ -30,7 +30,7 @@ struct VoteGranted {
 struct BecameLeader {
   static constexpr std::string_view kName = "became_leader";
   Term term;
-  LogIndex last_log_index;  // before its no-op
+  LogIndex last_log_index;  // before the new leader's no-op
   SNOWFLK_FIELDS(BecameLeader, term, last_log_index);
 };
 SNOWFLK_ENUM(StepDownReason, newer_term, lost_quorum, stopping, disk_full, disk_stalled, removed);
@@ -62,26 +62,26 @@ struct EntriesAppended {
 };
 struct LogTruncated {
   static constexpr std::string_view kName = "log_truncated";
-  LogIndex from;  // this and all later entries are gone
+  LogIndex from;  // first removed index
   SNOWFLK_FIELDS(LogTruncated, from);
 };
 struct CommitAdvanced {
   static constexpr std::string_view kName = "commit_advanced";
   LogIndex commit_index;
-  Term term;  // of the entry there
+  Term term;  // term of the entry at `commit_index`
   SNOWFLK_FIELDS(CommitAdvanced, commit_index, term);
 };
 
-/// The server uses another configuration: that of the entry at `index`, or at 0 the first one.
+/// The server switched to the configuration at `index`; 0 is the initial configuration.
 struct ConfigurationUsed {
   static constexpr std::string_view kName = "configuration_used";
   LogIndex index;
-  u32 voters = 0;    // how many there are
-  u32 outgoing = 0;  // not 0: it is joint
+  u32 voters = 0;    // number of voters
+  u32 outgoing = 0;  // number of voters in C_old; nonzero only if joint
   u32 learners = 0;
   SNOWFLK_FIELDS(ConfigurationUsed, index, voters, outgoing, learners);
 };
-/// The leader takes no writes until `to` leads, or until it gives up.
+/// A leadership transfer to `to` started. The leader accepts no writes until it ends.
 struct TransferBegun {
   static constexpr std::string_view kName = "transfer_begun";
   NodeId to;
@@ -97,9 +97,8 @@ struct TransferGivenUp {
 SNOWFLK_ENUM(Contradiction,
              second_leader_of_a_term,     // Election Safety
              lacks_a_committed_entry,     // Leader Completeness
-             answers_what_was_not_asked,  // a match beyond the log, a vote in an election that was
-                                          // never held
-             leaps_in_terms               // more elections than can have happened
+             answers_what_was_not_asked,  // a reply to a request that was never sent
+             leaps_in_terms               // an implausibly large term increase
 );
 /// A message contradicted this server's state, and was ignored.
 struct MessageRefused {

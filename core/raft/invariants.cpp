@@ -1,4 +1,5 @@
-// The invariants of a state of Raft, and of two successive states.
+// Assertions on Raft's local state and on its transitions. Cluster-wide properties are not checked
+// here; the simulator does that.
 #include <algorithm>
 
 #include "core/raft/raft.hpp"
@@ -58,13 +59,13 @@ void Raft::check_state() const {
 void Raft::check_leader() const {
   SNOWFLK_ASSERT(hard_state_.voted_for == options_.self);
   SNOWFLK_ASSERT(leader_ == options_.self);
-  // §8: its log holds an entry of its own term, the no-op at least.
+  // §8: a leader's log ends with an entry of its own term, at least the no-op.
   SNOWFLK_ASSERT(log_.last_term() == hard_state_.current_term);
   SNOWFLK_ASSERT(progress_.size() == configuration().ids().size());
   if (!transferee_.nobody()) SNOWFLK_ASSERT(configuration().stays_voter(transferee_));
   for (const Progress& progress : progress_) check_progress(progress);
   check_reads();
-  // advance_commit_as_leader was called wherever it needs to be.
+  // Everything that could be committed has been.
   const LogIndex majority_has = quorum_match();
   if (majority_has > commit_index_) {
     SNOWFLK_ASSERT(log_.term_at(majority_has) < hard_state_.current_term);
@@ -80,7 +81,7 @@ void Raft::check_progress(const Progress& progress) const {
   if (progress.state == ProgressState::probe) SNOWFLK_ASSERT(progress.inflight.empty());
 }
 
-/// Reads wait in the order of their arrival, and no read that could be answered waits.
+/// Pending reads are in arrival order, and none of them could already be answered.
 void Raft::check_reads() const {
   u64 round = 0;
   bool waiting = false;
@@ -115,7 +116,7 @@ void Raft::check_terms() const {
   const LogIndex last = log_.last_index();
   LogIndex index = log_.first_index();
   if (last.value > kWindow) index = std::max(index, LogIndex{last.value - kWindow});
-  // Terms never fall along a log.
+  // Terms never decrease within a log.
   Term before = log_.term_at(index.previous());
   for (const EntryInfo& entry : log_.entries_from(index)) {
     SNOWFLK_ASSERT(before <= entry.term);
@@ -128,7 +129,7 @@ void Raft::check_delta() const {
   SNOWFLK_ASSERT(hard_state_.current_term >= seen_.hard_state.current_term);
   // "index of highest log entry known to be committed (... increases monotonically)"
   SNOWFLK_ASSERT(commit_index_ >= seen_.commit_index);
-  // State Machine Safety: what was committed stays as it was.
+  // State Machine Safety: committed entries never change.
   SNOWFLK_ASSERT(log_.term_at(seen_.commit_index) == seen_.commit_term);
   if (hard_state_.current_term == seen_.hard_state.current_term) check_same_term();
 }

@@ -1,8 +1,8 @@
-// Thesis §6.4.1: reads without a round of messages, by clocks whose drift has a bound.
+// Lease-based reads (thesis §6.4.1), which avoid a round trip by assuming bounded clock drift.
 //
-// With each heartbeat, the leader asks the voters neither to vote nor to stand for a while. A voter
-// counts that time from the arrival of the request, the leader from its sending. While a majority
-// keeps its promise, there is no other leader, so the commit index is the latest one.
+// With each heartbeat, the leader asks the voters to promise neither to vote nor to campaign for a
+// while. A voter measures that time from receipt of the request, the leader from sending it. While
+// a majority's promises hold, no other leader can be elected, so the commit index is current.
 #include <algorithm>
 
 #include "core/raft/raft.hpp"
@@ -10,8 +10,8 @@
 namespace snowflk::raft {
 namespace {
 
-/// How long `promised` lasts at least by the leader's clock: the voter's may be fast, and its own
-/// slow.
+/// The minimum length of a lease of `promised` on the leader's clock, assuming that the voter's
+/// clock runs fast and the leader's slow.
 Duration lasting(Duration promised, u32 drift_ppm) {
   constexpr i64 kMillion = 1'000'000;
   return promised / (kMillion + drift_ppm) * (kMillion - drift_ppm);
@@ -29,7 +29,7 @@ bool Raft::has_lease(Instant now) const {
       [&](NodeId voter) { return voter == options_.self || now < progress(voter).promised_until; });
 }
 
-/// A follower waits as long for its leader in any case, so the promise delays no election.
+/// The lease is no longer than the minimum election timeout, so it does not delay elections.
 void Raft::ask_for_promises(Instant now, Output& out) {
   if (!wants_lease()) return;
   const LeaseRequest request{.term = hard_state_.current_term,

@@ -1,5 +1,4 @@
-// The log's three rules: which of two logs is newer, where two logs can agree, and that terms never
-// decrease. And what stays of compacted entries.
+// Log comparison, conflict search, truncation and compaction.
 #include "core/raft/log.hpp"
 
 #include <algorithm>
@@ -18,7 +17,7 @@ LogIndex Log::agreement_bound(LogIndex index, Term term) const {
   LogIndex bound = std::min(index, last_index());
   while (bound > floor_index_ && term_at(bound) > term) bound = bound.previous();
   if (bound > floor_index_) return bound;
-  // The compacted entries, by whole runs.
+  // Continue through the compacted entries, one term at a time.
   for (auto run = compacted_.rbegin(); run != compacted_.rend() && run->term > term; ++run) {
     const auto before = std::next(run);
     bound = std::min(bound, before == compacted_.rend() ? LogIndex{} : before->last);
@@ -62,7 +61,7 @@ const Configured* Log::configured_at(LogIndex index) const {
 
 void Log::append(const EntryInfo& entry) {
   SNOWFLK_ASSERT(entry.kind != EntryKind::none);
-  SNOWFLK_ASSERT(entry.term >= last_term());  // Terms never fall along a log.
+  SNOWFLK_ASSERT(entry.term >= last_term());  // Terms never decrease within a log.
   changes_ += 1;
   entries_.push_back(entry);
 }

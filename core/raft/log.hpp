@@ -1,9 +1,9 @@
 // The log as Raft sees it: the term, kind and size of each entry, from index 1 on. No payloads.
 //
-// Entries before first_index() were compacted away. Of them, only the terms are known: a run for
-// each term. So the consistency check works for every index.
+// Entries before first_index() have been compacted. Their terms are kept, run-length encoded, so
+// the AppendEntries consistency check works at every index.
 //
-// Of an entry of the kind `configuration`, the log also holds the content.
+// Configuration entries are the only ones whose content is stored here.
 #pragma once
 
 #include <span>
@@ -16,7 +16,7 @@
 
 namespace snowflk::raft {
 
-/// Entries of one term, from the one after the run before on.
+/// Consecutive entries with the same term, from the end of the previous run through `last`.
 struct TermRun {
   LogIndex last{};
   Term term{};
@@ -27,7 +27,7 @@ struct TermRun {
 class Log {
  public:
   Log() = default;
-  /// A log of `entries`. `compacted`: the terms of the entries before them, ascending.
+  /// `compacted` holds the terms of the entries that precede `entries`, in log order.
   explicit Log(std::vector<EntryInfo> entries, std::vector<TermRun> compacted = {})
       : floor_index_(compacted.empty() ? LogIndex{} : compacted.back().last),
         compacted_(std::move(compacted)),
@@ -72,12 +72,12 @@ class Log {
   [[nodiscard]] LogIndex agreement_bound(LogIndex index, Term term) const;
 
   void append(const EntryInfo& entry);
-  /// Gives the content of the entry at `index`, which may be compacted. REQUIRES: it comes after
-  /// those given before.
+  /// Records the configuration of the entry at `index`, which may be compacted.
+  /// REQUIRES: `index` is above that of every recorded configuration.
   void configure(LogIndex index, Configuration configuration);
-  /// Ascending. Of those that are compacted, only the last is left.
+  /// The configurations in log order. Only the latest compacted one is kept.
   [[nodiscard]] const std::vector<Configured>& configurations() const { return configurations_; }
-  /// The last one at or before `index`; null: there is none.
+  /// Returns the latest configuration at or before `index`, or null if there is none.
   [[nodiscard]] const Configured* configured_at(LogIndex index) const;
   /// Drops `from` and all after it. REQUIRES: first_index() <= from <= last_index().
   void truncate(LogIndex from);
@@ -87,13 +87,13 @@ class Log {
   /// The terms of the compacted entries, ascending.
   [[nodiscard]] const std::vector<TermRun>& compacted() const { return compacted_; }
 
-  /// The number of changes so far. While it stays the same, so do the entries.
+  /// A counter that increases with every append and truncation.
   [[nodiscard]] u64 changes() const { return changes_; }
 
  private:
   [[nodiscard]] Term compacted_term_at(LogIndex index) const;
 
-  LogIndex floor_index_;  // of the last compacted entry; 0: none
+  LogIndex floor_index_;  // last compacted index, or 0
   std::vector<TermRun> compacted_;
   std::vector<EntryInfo> entries_;
   std::vector<Configured> configurations_;

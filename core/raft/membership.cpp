@@ -1,8 +1,7 @@
-// Thesis §4: changes of the configuration, one at a time.
+// Membership changes (thesis §4), one at a time.
 //
-// A change of the voters is two entries: the joint configuration, and the new one once that is
-// committed (§6 of the paper). Any other change is one entry, because it leaves the majorities as
-// they are.
+// Changing the voters takes two entries: the joint configuration and, once that commits, the new
+// one (§6 of the paper). Other changes do not affect quorums and take a single entry.
 #include <algorithm>
 #include <utility>
 
@@ -24,14 +23,14 @@ std::optional<ChangeRefusal> Raft::change(Instant now, const Configuration& next
 std::optional<ChangeRefusal> Raft::refusal_of(Instant now, const Configuration& next) const {
   using Reason = ChangeRefusal::Reason;
   if (role_ != Role::leader || !transferee_.nobody()) return ChangeRefusal{Reason::not_ready};
-  // Another server may hold an uncommitted change of an earlier leader. It can win no election once
-  // an entry of this term is committed (the bug of 2015, in the errata of the thesis).
+  // Another server may hold an uncommitted change from an earlier leader. It can no longer win an
+  // election once an entry of this term is committed (see the 2015 erratum to the thesis).
   if (!committed_in_current_term()) return ChangeRefusal{Reason::not_ready};
   if (is_changing()) return ChangeRefusal{Reason::under_way};
   for (const Member& member : next.members()) {
     if (!member.is_voter || configuration().votes(member.id)) continue;
     // Thesis §4.2.1: a new server joins "as a non-voting member", and votes once it has caught up.
-    // Here that means: what it lacks of the committed log is on its way.
+    // Here, caught up means that all committed entries have at least been sent to it.
     const bool has_caught_up = answers(now, member.id) &&
                                progress(member.id).state == ProgressState::replicate &&
                                progress(member.id).next_index > commit_index_;
@@ -68,13 +67,14 @@ void Raft::append_configuration(Instant now, Configuration next, Output& out) {
   report_configuration(out);
   if (!configuration().stays_voter(transferee_)) end_transfer();
   replicate_to_all(out);
-  // Other majorities count now, and they may have reached more, or less.
+  // The quorum has changed, so re-evaluate the commit index and the pending reads.
   advance_commit_as_leader(out);
   answer_confirmed_reads(out);
   if (confirmed_round() < read_round_) ask_for_echoes(out);
 }
 
-/// A follower has stored some of `entries`. `before`: the index of its configuration until then.
+/// Adopts the configurations among the `entries` that a follower has just appended. `before` is its
+/// previous configuration index.
 void Raft::adopt_configurations(const Entries& entries, LogIndex before, Output& out) {
   if (out.stored.count == 0) return;
   bool is_other = configuration_index() != before;
@@ -101,8 +101,9 @@ void Raft::report_configuration(Output& out) const {
                         .learners = count([](const Member& it) { return !it.votes(); })});
 }
 
-/// To be called when the commit index of a leader may have risen. The change may be that of an
-/// earlier leader.
+/// Leaves a committed joint configuration, or resigns if this leader was removed. Must be called
+/// whenever the leader's commit index may have advanced. An earlier leader may have started the
+/// change.
 void Raft::finish_change(Instant now, Output& out) {
   if (configuration_index() == LogIndex{} || configuration_index() > commit_index_) return;
   if (!committed_in_current_term()) return;
@@ -111,14 +112,15 @@ void Raft::finish_change(Instant now, Output& out) {
   }
   if (is_voter() || !transferee_.nobody()) return;
   // Thesis §4.2.2: "a leader that is removed from the configuration steps down once the Cnew entry
-  // is committed". It hands over first, so that the cluster need not wait for a timeout.
+  // is committed". Transfer leadership first, so that the cluster need not wait for a timeout.
   const NodeId next = successor(now, [](NodeId) { return true; });
   if (next.nobody()) return step_down(now, StepDownReason::removed, out);
   transfer(now, next, out);
 }
 
 /// Thesis §4.2.2: "a server that is not part of its own latest configuration should still start new
-/// elections, as it might still be needed until the Cnew entry is committed". A learner never is.
+/// elections, as it might still be needed until the Cnew entry is committed". Learners never
+/// campaign.
 bool Raft::is_needed_as_candidate() const {
   if (is_voter()) return true;
   if (configuration_index() <= commit_index_) return false;

@@ -1,11 +1,11 @@
-// The messages of Raft, as Figure 2 and the thesis list them, and what the log knows of an entry.
+// Raft's messages (Figure 2 and the thesis) and log entry metadata.
 //
-// Messages have no payload: AppendEntries carries a count, and the (term, kind, size) of its
-// entries travel beside it. core/node joins them with their bytes.
+// Messages carry no payloads. AppendEntries has an entry count, and the (term, kind, size) of its
+// entries is passed alongside it. core/node attaches the payloads.
 //
-// A message is defined here and nowhere else: its name, its number in a frame (core/wire/frame.hpp)
-// and its fields; and is_possible(), which is false if no server can ever send such fields. To add
-// one, write its struct and append it to Message.
+// Each struct is the only definition of its message: the name, the frame kind
+// (core/wire/frame.hpp), the fields, and `is_possible()`, which rejects field values that no
+// correct server sends. To add a message, write its struct and append it to `Message`.
 #pragma once
 
 #include <span>
@@ -17,20 +17,19 @@
 
 namespace snowflk::raft {
 
-/// `none` stands for a missing entry. No log holds it. The kinds above `version` are entries by
-/// which a cluster begins to use a version (core/node/membership/versions.hpp). Each version has a
-/// kind of its own, so that a server of an earlier version refuses the entry as invalid.
+/// `none` denotes a missing entry and never appears in a log. Kinds above `version` activate a
+/// protocol version (core/node/membership/versions.hpp). Each version has its own kind, so that
+/// older servers reject the entry as invalid.
 enum class EntryKind : u8 { none = 0, no_op = 1, command = 2, configuration = 3, version = 128 };
 
-/// The version that has added entries of the kind `configuration`, and the messages for transfers
-/// and leases.
+/// The protocol version that added membership changes, leadership transfer and leases.
 inline constexpr u16 kWholeRaftSince = 5;
 
-/// The kind of the entry for `version`. REQUIRES: 0 < version < 128.
+/// The kind of the entry that activates protocol version `version`. REQUIRES: 0 < version < 128.
 constexpr EntryKind entry_kind_of(u16 version) {
   return static_cast<EntryKind>(static_cast<u8>(EntryKind::version) + version);
 }
-/// The version that such an entry is for; 0: another kind of entry.
+/// The protocol version that an entry of `kind` activates, or 0 for other kinds.
 constexpr u16 version_of(EntryKind kind) {
   const auto number = static_cast<u8>(kind);
   const auto first = static_cast<u8>(EntryKind::version);
@@ -49,7 +48,7 @@ constexpr std::string_view name_of(EntryKind kind) {
   return "?";
 }
 
-/// What Raft's log holds of an entry: a row of (term, kind, size). `size` is in bytes of payload.
+/// The metadata that Raft keeps for a log entry. `size` is the payload size in bytes.
 struct EntryInfo {
   static constexpr std::string_view kName = "entry";
   Term term;
@@ -63,21 +62,21 @@ struct EntryInfo {
 struct HardState {
   static constexpr std::string_view kName = "hard_state";
   Term current_term;
-  NodeId voted_for;  // in current_term; nobody: none
+  NodeId voted_for;  // in current_term; NodeId{} if none
   SNOWFLK_FIELDS(HardState, current_term, voted_for);
   friend bool operator==(const HardState&, const HardState&) = default;
 };
 
-/// Names one read that waits for its index. Ids are unique over all nodes and their incarnations,
-/// so a late answer reaches its own read or none.
+/// Identifies a ReadIndex request. Ids are unique across nodes and restarts, so a delayed reply
+/// never matches the wrong request.
 struct ReadId {
   static constexpr bool kScalar = true;
   u64 value = 0;
   friend constexpr auto operator<=>(ReadId, ReadId) = default;
 };
 
-/// Whether a log can have an entry of `term` at `index`. Index 0 is the start of the log; it has
-/// term 0, and no entry has.
+/// Whether (`index`, `term`) is a valid log position. Only index 0, the start of the log, has term
+/// 0.
 constexpr bool is_position(LogIndex index, Term term) {
   return (index.value == 0) == (term.value == 0);
 }
@@ -104,11 +103,11 @@ struct RequestVoteReply {
   [[nodiscard]] static constexpr bool is_possible() { return true; }
 };
 
-/// Thesis §9.6: would you vote for me in `term`? The question changes nobody's term.
+/// Asks whether the receiver would grant a vote in `term`, without changing any term (thesis §9.6).
 struct PreVote {
   static constexpr std::string_view kName = "pre_vote";
   static constexpr u8 kFrameKind = 5;
-  Term term;  // that of the election which the sender wants to start: its own plus one
+  Term term;  // the sender's current term plus one
   LogIndex last_log_index;
   Term last_log_term;
   SNOWFLK_FIELDS(PreVote, term, last_log_index, last_log_term);
@@ -121,7 +120,7 @@ struct PreVote {
 struct PreVoteReply {
   static constexpr std::string_view kName = "pre_vote_reply";
   static constexpr u8 kFrameKind = 6;
-  Term term;  // granted: that of the question; refused: the sender's current term
+  Term term;  // the request's term if granted, otherwise the sender's current term
   bool vote_granted = false;
   SNOWFLK_FIELDS(PreVoteReply, term, vote_granted);
   [[nodiscard]] static constexpr bool is_possible() { return true; }
@@ -147,9 +146,9 @@ struct AppendEntriesReply {
   static constexpr u8 kFrameKind = 8;
   Term term;
   bool success = false;
-  LogIndex match_index;     // success: the log equals the leader's up to here; else prev_log_index
-  LogIndex conflict_index;  // refusal: the highest index at which the logs can agree
-  Term conflict_term;       // refusal: the term of the entry there
+  LogIndex match_index;     // last matching index on success, otherwise the rejected prev_log_index
+  LogIndex conflict_index;  // on rejection, the highest index at which the logs can match
+  Term conflict_term;       // on rejection, the term at conflict_index
   SNOWFLK_FIELDS(AppendEntriesReply, term, success, match_index, conflict_index, conflict_term);
   [[nodiscard]] static constexpr bool is_possible() { return true; }
 };
@@ -175,8 +174,8 @@ struct ReadIndexReply {
   [[nodiscard]] constexpr bool is_possible() const { return term.value > 0; }
 };
 
-/// A leader asks its followers whether they still follow it (thesis §6.4, step 3). Rounds count
-/// upwards within a term.
+/// Confirms leadership for a batch of reads (thesis §6.4, step 3). Round numbers increase within a
+/// term.
 struct ReadRound {
   static constexpr std::string_view kName = "read_round";
   static constexpr u8 kFrameKind = 11;
@@ -207,7 +206,7 @@ struct TimeoutNow {
 };
 
 /// The RequestVote of an election that TimeoutNow has started: "I have permission to disrupt the
-/// leader - it told me to!" (thesis §4.2.3). It lifts the receiver's promise.
+/// leader - it told me to!" (thesis §4.2.3). It releases the receiver from any lease it granted.
 struct TransferVote {
   static constexpr std::string_view kName = "transfer_vote";
   static constexpr u8 kFrameKind = 33;
@@ -222,10 +221,10 @@ struct TransferVote {
   [[nodiscard]] constexpr bool is_possible() const { return request().is_possible(); }
 };
 
-/// No lease is longer, so no sum of times overflows.
+/// Upper bound on a lease's duration, which keeps time arithmetic from overflowing.
 inline constexpr Duration kLeaseMax = seconds(3600);
 
-/// Thesis §6.4.1: a leader asks a voter neither to vote nor to stand for `duration`.
+/// The leader asks a voter neither to vote nor to campaign for `duration` (thesis §6.4.1).
 struct LeaseRequest {
   static constexpr std::string_view kName = "lease_request";
   static constexpr u8 kFrameKind = 34;
@@ -239,13 +238,13 @@ struct LeaseRequest {
   }
 };
 
-/// The voter's promise. By its own clock, it lasts for `duration` after the request came.
+/// Grants a lease, which lasts for `duration` on the voter's clock from receipt of the request.
 struct LeaseGrant {
   static constexpr std::string_view kName = "lease_grant";
   static constexpr u8 kFrameKind = 35;
   static constexpr u16 kSince = kWholeRaftSince;
   Term term;
-  Instant sent_at;  // that of the request
+  Instant sent_at;  // copied from the request
   Duration duration;
   SNOWFLK_FIELDS(LeaseGrant, term, sent_at, duration);
   [[nodiscard]] constexpr bool is_possible() const {

@@ -1,6 +1,6 @@
-// What Raft asks for after a call: messages to send, entries to store, reads to answer.
+// The output of a call into Raft: messages to send, entries to persist and reads to serve.
 //
-// The owner reuses it from call to call, and clears it.
+// The caller processes it, clears it and reuses it for the next call.
 #pragma once
 
 #include <vector>
@@ -11,8 +11,8 @@
 
 namespace snowflk::raft {
 
-/// When a message may be sent. `durable`: it depends on stored state, so it waits until everything
-/// that was issued before it is durable. `open`: at once.
+/// When a message may be sent. `durable`: only after all writes issued before it are durable,
+/// because it depends on persistent state. `open`: immediately.
 enum class Gate : u8 { durable, open };
 
 /// `to` may be the node itself: a leader acknowledges its own entries, a candidate votes for
@@ -25,7 +25,8 @@ struct Outgoing {
   SNOWFLK_STATE(to, gate, message);
 };
 
-/// `read` may be answered from any state at or after `index`. If not confirmed: ask again.
+/// A ReadIndex result. If confirmed, the read may be served once `index` is applied. Otherwise the
+/// caller must retry.
 struct ReadOutcome {
   ReadId read;
   LogIndex index;
@@ -36,7 +37,7 @@ struct ReadOutcome {
 /// be stored.
 struct Stored {
   LogIndex first;
-  u32 skipped = 0;  // entries of the message before `first`, which the log had
+  u32 skipped = 0;  // leading entries of the message that the log already had
   u32 count = 0;
 };
 
@@ -44,10 +45,10 @@ struct Output {
   std::vector<Outgoing> messages;
   std::vector<ReadOutcome> reads;
   std::vector<Event> events;
-  LogIndex truncated_from;  // zero: nothing was. Truncate before storing.
-  Stored stored;            // count zero: nothing was.
-  LogIndex no_op;           // zero: none. The index of the no-op that a new leader appended.
-  LogIndex configured;      // zero: none. The index of a configuration that the leader appended.
+  LogIndex truncated_from;  // first index to truncate before appending, or 0
+  Stored stored;            // entries to append; the count is 0 if there are none
+  LogIndex no_op;           // index of the no-op that a new leader appended, or 0
+  LogIndex configured;      // index of a configuration that the leader appended, or 0
 
   void clear() {
     messages.clear();

@@ -1,4 +1,4 @@
-// How a leader's view of a follower changes.
+// State transitions of a follower's `Progress`.
 #include "core/raft/progress.hpp"
 
 #include <algorithm>
@@ -22,7 +22,7 @@ void Inflight::acknowledge(LogIndex match) {
 }
 
 bool Progress::advance(LogIndex match) {
-  // Replies may overtake each other: an older one tells nothing new.
+  // Replies may be reordered. Ignore stale ones.
   if (match <= match_index) return false;
   match_index = match;
   next_index = std::max(next_index, match.next());

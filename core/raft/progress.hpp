@@ -1,4 +1,4 @@
-// A leader's view of one follower, and the limit of what is in flight to it.
+// The leader's replication progress and flow control for one follower.
 //
 // Invariant: match_index < next_index. In `probe` the leader does not know where the logs agree and
 // sends one message per heartbeat; in `replicate` it sends without waiting for replies, up to a
@@ -16,7 +16,7 @@ namespace snowflk::raft {
 
 enum class ProgressState : u8 { probe, replicate, snapshot };
 
-/// The messages that wait for a reply: a small ring with the last index of each.
+/// Unacknowledged AppendEntries messages: a ring buffer of their last indexes and sizes.
 class Inflight {
  public:
   static constexpr std::size_t kMessagesMax = 16;
@@ -58,20 +58,20 @@ struct Progress {
   // "for each server, index of highest log entry known to be replicated on server"
   LogIndex match_index;
   ProgressState state = ProgressState::probe;
-  bool probe_sent = false;            // probe: wait for an answer or the next heartbeat
-  LogIndex commit_sent;               // the highest leader_commit sent to it
-  u64 read_round = 0;                 // the highest read round it has echoed
-  Instant last_contact;               // when it last answered in this term
-  Instant promised_until = kLongAgo;  // it helps no other leader before, by this leader's clock
+  bool probe_sent = false;            // in `probe`: paused until a reply or the next heartbeat
+  LogIndex commit_sent;               // highest leader_commit sent to the follower
+  u64 read_round = 0;                 // highest ReadRound that the follower has acknowledged
+  Instant last_contact;               // time of the follower's last reply in this term
+  Instant promised_until = kLongAgo;  // expiry of the lease it granted, on the leader's clock
   Inflight inflight;
   SNOWFLK_STATE(next_index, match_index, state, probe_sent, commit_sent, read_round, last_contact,
                 promised_until, inflight);
 
-  /// The follower acknowledged all entries up to `match`. Returns whether that is new.
+  /// Records an acknowledgement up to `match`. Returns true if match_index advanced.
   bool advance(LogIndex match);
-  /// After a refusal or a loss: searches again for the index where the logs agree, from `next` on.
+  /// Enters the `probe` state at index `next`, for example after a rejection.
   void probe_from(LogIndex next);
-  /// The entry at next_index was compacted away.
+  /// Enters the `snapshot` state, because the entry at next_index has been compacted.
   void await_snapshot() {
     state = ProgressState::snapshot;
     inflight.clear();

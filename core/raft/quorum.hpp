@@ -1,4 +1,4 @@
-// Majorities: how many are enough, and what a majority has reached.
+// Quorum arithmetic and vote counting.
 #pragma once
 
 #include <algorithm>
@@ -13,7 +13,8 @@ namespace snowflk::raft {
 
 /// The most voters a cluster may have. Votes fit in a bit mask, match indexes on the stack.
 inline constexpr std::size_t kVotersMax = 9;
-/// The same with learners, and with the voters that leave: all can be swapped at once.
+/// Limit on all members, including learners and outgoing voters. Allows replacing all voters at
+/// once.
 inline constexpr std::size_t kMembersMax = 2 * kVotersMax;
 
 /// The smallest size at which any two sets of voters share a member.
@@ -24,14 +25,14 @@ template <class T>
 constexpr T reached_by_majority(std::span<const T> reached) {
   SNOWFLK_ASSERT(!reached.empty());
   SNOWFLK_ASSERT(reached.size() <= kVotersMax);
-  // An insertion sort. With std::sort, g++ 14 warns of its branch for longer ranges.
+  // Insertion sort, because std::sort triggers a g++ 14 warning in its code for longer ranges.
   std::array<T, kVotersMax> sorted{};
   for (std::size_t count = 0; count < reached.size(); ++count) {
     std::size_t at = count;
     for (; at > 0 && reached[count] < sorted[at - 1]; --at) sorted[at] = sorted[at - 1];
     sorted[at] = reached[count];
   }
-  // The highest values, a majority of them, begin here. This is the lowest of them.
+  // The smallest value within the top majority.
   return sorted[reached.size() - majority(reached.size())];
 }
 
@@ -47,7 +48,7 @@ static_assert(reached_by_majority<LogIndex>(std::array{LogIndex{4}, LogIndex{9},
 /// The voters that granted their vote. A voter that grants it twice counts once.
 class VoteSet {
  public:
-  /// `position`: the voter's place in the configuration.
+  /// `position` is the voter's index in the configuration.
   constexpr void add(std::size_t position) {
     SNOWFLK_ASSERT(position < kMembersMax);
     granted_ |= 1U << position;

@@ -1,4 +1,4 @@
-// "Rules for Servers, All Servers" (Figure 2): terms, roles, and which box a message belongs to.
+// "Rules for Servers, All Servers" (Figure 2): terms, roles and message dispatch.
 #include "core/raft/raft.hpp"
 
 #include "core/base/maybe.hpp"
@@ -59,7 +59,7 @@ void Raft::on(Instant now, NodeId from, const Message& message, const Entries& e
     // timeout of hearing from a current leader, it does not update its term or grant its vote."
     if (std::holds_alternative<RequestVote>(message) && hears_leader(now)) return;
     if (std::holds_alternative<RequestVote>(message) && is_promised(now)) return;
-    // The leader of the term before has sent TimeoutNow, so no leader relies on a promise.
+    // The previous leader gave up its lease when it sent TimeoutNow, so it is safe to vote.
     if (std::holds_alternative<TransferVote>(message)) promised_until_ = kLongAgo;
     adopt_term(now, from, term, out);
   }

@@ -1,19 +1,26 @@
-// Raft, as a pure state machine: Figure 2 of the paper, with a file for each box.
+// Raft as a deterministic sans-IO state machine. The files follow Figure 2 of the paper:
 //
-//   raft.cpp           Rules for Servers: terms, roles, which box a message belongs to
+//   raft.cpp           Rules for Servers: terms, roles, message dispatch
 //   election.cpp       §5.2, §5.4.1: timeouts, votes, pre-votes (thesis §9.6), check-quorum
 //   append_entries.cpp AppendEntries RPC, receiver implementation
-//   replication.cpp    §5.3, §5.4.2 Leaders: what to send to whom, and what is committed
-//   read_index.cpp     thesis §6.4: reads without the log
-//   membership.cpp     thesis §4: changes of the configuration
-//   transfer.cpp       thesis §3.10: a leader hands over
-//   lease.cpp          thesis §6.4.1: reads without a round of messages
-//   contradiction.cpp  messages that no correct server sends, and that are refused
-//   invariants.cpp     invariants of a state, and of two successive states
-//   state.cpp          a state as a plain value
+//   replication.cpp    §5.3, §5.4.2 Leaders: log replication and commitment
+//   read_index.cpp     thesis §6.4: ReadIndex
+//   membership.cpp     thesis §4: membership changes
+//   transfer.cpp       thesis §3.10: leadership transfer
+//   lease.cpp          thesis §6.4.1: lease-based reads
+//   contradiction.cpp  rejects messages that no correct server sends
+//   invariants.cpp     assertions on states and transitions
+//   state.cpp          save and restore, for model checking
 //
-// It sees no payloads, disks or clocks. Time is an argument, the log holds terms, and a message
-// that must wait until its state is durable is marked Gate::durable.
+// Raft has no access to disks, clocks or command payloads, so the same code runs in the server, the
+// simulator and the model checker. Time is an argument, and the log holds only entry metadata.
+//
+// After each call, the caller must persist the hard state and the log changes in `Output`. It must
+// hold messages tagged `Gate::durable` until those writes are durable, and deliver those addressed
+// to this server back to on(). A server's own vote and match index take that path too, so only
+// durable state counts towards an election or a commit.
+//
+// Not thread-safe. "§" refers to the extended Raft paper, and "thesis" to Ongaro's dissertation.
 #pragma once
 
 #include <optional>
@@ -33,7 +40,7 @@ namespace snowflk::raft {
 
 struct Options {
   NodeId self;
-  /// The configuration at index 0: ascending, 1 to kVotersMax. A newcomer is not among them.
+  /// The 1 to kVotersMax initial voters, sorted. Does not include a node that joins later.
   std::vector<NodeId> voters;
   Duration election_timeout_min = milliseconds(150);
   Duration election_timeout_max = milliseconds(300);
@@ -43,9 +50,9 @@ struct Options {
   u32 inflight_messages_max = kShippedBounds.inflight_messages_max;  // <= Inflight::kMessagesMax
   u64 inflight_bytes_max = kShippedBounds.inflight_bytes_max;
   u64 peer_reads_max = kShippedBounds.peer_reads_max;
-  bool check_quorum = true;       // a leader that no majority answers steps down (thesis §6.2)
-  bool leader_stickiness = true;  // no vote or pre-vote while a leader is heard (thesis §4.2.3)
-  bool joint_changes = true;      // false: a change of one voter is a single entry (thesis §4.1)
+  bool check_quorum = true;       // step down without contact to a quorum (thesis §6.2)
+  bool leader_stickiness = true;  // deny votes while a leader is active (thesis §4.2.3)
+  bool joint_changes = true;      // if false, single-voter changes take one entry (thesis §4.1)
   /// How much faster or slower than real time any clock may run, in parts per million. Only leases
   /// depend on it.
   u32 drift_ppm_max = 0;
@@ -55,18 +62,18 @@ struct Options {
 /// The entries of an AppendEntries. They are borrowed for one call.
 struct Entries {
   std::span<const EntryInfo> infos;
-  /// The content of those of the kind `configuration`, in their order.
+  /// The decoded configuration entries among `infos`, in order.
   std::span<const Configuration> configurations = {};
 };
 
-/// Why a leader does not change its configuration now.
+/// Why a membership change was rejected.
 struct ChangeRefusal {
   enum class Reason : u8 {
-    not_ready,    // it does not lead, hands over, or has committed no entry of its term yet
-    under_way,    // another change is
+    not_ready,    // not the leader, transferring leadership, or no commit in this term yet
+    under_way,    // another change is in progress
     too_many,     // the joint configuration would have too many members
     behind,       // `node` would become a voter, and has not caught up
-    no_majority,  // among the members that answer
+    no_majority,  // the responsive members would not form a quorum
   };
   Reason reason = Reason::not_ready;
   NodeId node{};
@@ -74,57 +81,57 @@ struct ChangeRefusal {
 
 class Raft {
  public:
-  /// A message whose term is further ahead is refused: a cluster cannot have had so many elections
-  /// while this server was away (ten a second for 13 years).
+  /// Messages whose term is further ahead than this are dropped. It would take ten elections per
+  /// second for 13 years to get there.
   static constexpr u64 kTermLeapMax = 1ULL << 32;
 
-  /// Starts as a follower (§5.2). `commit_index`: the last entry that is known to be committed; the
-  /// log has it. `random`: for election timeouts; no two servers may have the same stream.
+  /// Starts as a follower (§5.2). `commit_index` is the last index known to be committed, and must
+  /// be in `log`. `random` draws election timeouts and must be seeded differently on each server.
   Raft(const Options& options, const HardState& hard_state, Log log, LogIndex commit_index,
        const Prng& random, Instant now);
 
-  /// `message` came from `from`, which may be this node itself, or one that its configuration does
-  /// not list. `entries` are those of an AppendEntries, else empty. A message that contradicts this
-  /// server's state is refused, and an event reports it.
+  /// Processes a message. `from` may be this server or a non-member. `entries` is empty except for
+  /// AppendEntries. A message that contradicts the local state is dropped and reported as an event.
   void on(Instant now, NodeId from, const Message& message, const Entries& entries, Output& out);
-  /// An early call does no harm.
+  /// Fires the timers that have expired. Early calls are harmless.
   void on_deadline(Instant now, Output& out);
   /// The latest time for the next on_deadline(). Any call may change it.
   [[nodiscard]] Instant deadline() const;
   /// When a leader sends its next heartbeats.
   [[nodiscard]] Instant heartbeat_deadline() const { return heartbeat_deadline_; }
 
-  /// Appends an entry to the leader's log and starts to replicate it. Nothing if the server
-  /// does not lead, or hands over. REQUIRES: `kind` is not `configuration`.
+  /// Appends an entry, starts replicating it and returns its index. Returns nullopt if this server
+  /// is not the leader or is transferring leadership. REQUIRES: `kind` is not `configuration`.
   std::optional<LogIndex> propose(Instant now, EntryKind kind, u32 size, Output& out);
-  /// The same in two steps, so that many entries share their messages, also that to the leader
-  /// itself.
+  /// Like propose(), but defers replication and the leader's self-acknowledgement to
+  /// send_proposals(), so that many entries can share one message.
   std::optional<LogIndex> propose_unsent(Instant now, EntryKind kind, u32 size, Output& out);
   void send_proposals(Output& out);
-  /// Asks for the index that `read` must wait for to be linearizable. The answer is in this or a
-  /// later Output. False: no leader is known. On a leader an answer always comes; it is unconfirmed
-  /// if the server stops leading first. On a follower the request or the reply may be lost: then
-  /// the caller asks again, with the same ReadId or a new one, and takes the first answer.
+  /// Requests the index that `read` must wait for to be linearizable. The result appears in this or
+  /// a later `Output`. Returns false if no leader is known. A leader always produces a result,
+  /// which is unconfirmed if it steps down first. On a follower the request or reply may be lost;
+  /// the caller then retries, with the same `ReadId` or a new one, and uses the first result.
   [[nodiscard]] bool read_index(Instant now, ReadId read, Output& out);
-  /// Starts an election now, without a pre-vote, if this server may stand.
+  /// Starts an election immediately, without a pre-vote, if this server is eligible.
   void campaign(Instant now, Output& out);
-  /// Starts a new election timeout. No effect on a leader.
+  /// Resets the election timer. No effect on a leader.
   void postpone_election(Instant now) { reset_election_deadline(now); }
   /// Drops the log's entries up to `upto`, except for their terms (§7). REQUIRES: they are applied.
   void compact(LogIndex upto);
-  /// `from` may have a snapshot up to `index`: a leader goes on with the entries after it.
+  /// Tells the leader that `from` may have installed a snapshot at `index`. Probing resumes after
+  /// it.
   void on_snapshot(NodeId from, LogIndex index, Output& out);
   /// A leader becomes a follower and keeps its term. No effect on others.
   void step_down(Instant now, StepDownReason reason, Output& out);
 
   // ---- Membership ----------------------------------------------------------------------------
 
-  /// The latest one in the log, "regardless of whether the entry is committed" (§6).
+  /// The latest configuration in the log, "regardless of whether the entry is committed" (§6).
   [[nodiscard]] const Configuration& configuration() const {
     return log_.configurations().empty() ? first_configuration_
                                          : log_.configurations().back().configuration;
   }
-  /// The index of its entry; 0: it is the first one.
+  /// The log index of configuration(), or 0 for the initial configuration.
   [[nodiscard]] LogIndex configuration_index() const {
     return log_.configurations().empty() ? LogIndex{} : log_.configurations().back().index;
   }
@@ -132,30 +139,32 @@ class Raft {
   [[nodiscard]] bool is_changing() const {
     return configuration().is_joint() || configuration_index() > commit_index_;
   }
-  /// Begins the change to `next`, or says why not. Output::configured has the index of its entry.
-  /// REQUIRES: `next` is not joint, and keeps no voter as a learner.
+  /// Starts a membership change to `next`, or returns why it cannot. On success,
+  /// `Output::configured` is the new entry's index. REQUIRES: `next` is not joint and demotes no
+  /// voter to a learner.
   std::optional<ChangeRefusal> change(Instant now, const Configuration& next, Output& out);
-  /// What speaks against that change now, apart from its size.
+  /// Returns why change() would reject `next` now, without checking the size limit.
   [[nodiscard]] std::optional<ChangeRefusal> refusal_of(Instant now,
                                                         const Configuration& next) const;
-  /// Asks all members for an echo. Those that answer have the returned number, or a higher one, as
-  /// their Progress::read_round. REQUIRES: this server leads.
+  /// Sends a ReadRound to all members, including learners, and returns its number. A member has
+  /// replied once its `Progress::read_round` reaches that number. REQUIRES: this server is the
+  /// leader.
   u64 call_roll(Output& out);
-  /// The entry at `index` is of `term`, and committed. No log that ends before it gets this
-  /// server's vote, not even its own. That is for a server whose log began empty.
+  /// Declares the entry at (`index`, `term`) committed. This server then votes for no candidate
+  /// whose log ends before it, including itself. Used when a server joins with an empty log.
   void require_entry(LogIndex index, Term term);
 
   // ---- Transfers and leases ------------------------------------------------------------------
 
-  /// Hands over to `target`, or gives up after an election timeout. REQUIRES: this server leads;
-  /// `target` is another node that stays a voter.
+  /// Starts a leadership transfer to `target`, which is aborted after an election timeout.
+  /// REQUIRES: this server is the leader; `target` is another node that remains a voter.
   void transfer(Instant now, NodeId target, Output& out);
-  /// REQUIRES: this server hands over.
+  /// Aborts the leadership transfer. REQUIRES: one is in progress.
   void give_up_transfer(Instant now, Output& out);
-  /// To whom this leader hands over; nobody: it does not.
+  /// The target of the current leadership transfer, or NodeId{} if there is none.
   [[nodiscard]] NodeId transferee() const { return transferee_; }
-  /// The best successor among the other voters for which is_fit(id) is true: it answers, and has
-  /// most of the log. Nobody if there is none. REQUIRES: this server leads.
+  /// Returns the responsive voter with the highest match index, other than this server, for which
+  /// is_fit(id) holds. NodeId{} if there is none. REQUIRES: this server is the leader.
   template <class IsFit>
   [[nodiscard]] NodeId successor(Instant now, IsFit is_fit) const {
     NodeId best;
@@ -168,21 +177,21 @@ class Raft {
     }
     return best;
   }
-  /// Whether this leader has lately heard from `node`, and knows that they have entries in common.
+  /// Whether the leader has recently heard from `node` and has a nonzero match index for it.
   [[nodiscard]] bool answers(Instant now, NodeId node) const;
 
-  /// From now on this server asks for promises when it leads, and answers reads by them.
+  /// Makes this server request leases and use them for reads whenever it is the leader.
   void use_leases() { uses_leases_ = true; }
-  /// A leader uses no lease for the rest of its term.
+  /// Disables lease-based reads for the rest of the current term.
   void end_lease() { lease_ended_in_ = hard_state_.current_term; }
   [[nodiscard]] bool has_ended_lease() const {
     return uses_leases_ && role_ == Role::leader && !wants_lease();
   }
   [[nodiscard]] bool has_lease(Instant now) const;
-  /// This server makes no longer promises; 0: none. The caller has stored `longest`, and gives it
-  /// to keep_promise() at each start.
+  /// Sets the longest lease that this server grants; 0 grants none. The caller must have persisted
+  /// `longest`, and must call `keep_promise()` for that duration after every restart.
   void allow_promises(Duration longest) { promise_max_ = longest; }
-  /// This server neither votes nor stands before `until`.
+  /// Prevents this server from voting or campaigning before `until`.
   void keep_promise(Instant until) { promised_until_ = std::max(promised_until_, until); }
   [[nodiscard]] bool is_promised(Instant now) const { return now < promised_until_; }
 
@@ -190,7 +199,7 @@ class Raft {
 
   [[nodiscard]] Role role() const { return role_; }
   [[nodiscard]] const HardState& hard_state() const { return hard_state_; }
-  [[nodiscard]] NodeId leader() const { return leader_; }  // nobody: not known
+  [[nodiscard]] NodeId leader() const { return leader_; }  // NodeId{} if unknown
   [[nodiscard]] LogIndex commit_index() const { return commit_index_; }
   [[nodiscard]] const Log& log() const { return log_; }
   [[nodiscard]] const Options& options() const { return options_; }
@@ -205,9 +214,9 @@ class Raft {
 
   /// Copies this server's state to `state`. REQUIRES: no read is in progress.
   void save(State& state) const;
-  /// Continues from `state`, which a Raft with the same options saved. At `now` a follower has not
-  /// heard from a leader recently, a leader has just heard from all voters, and all deadlines are a
-  /// full timeout ahead.
+  /// Restores `state`, which must come from a Raft with the same options. Timers are reset: at
+  /// `now`, a follower has not heard from a leader recently, a leader has just heard from all
+  /// voters, and every deadline is a full timeout away.
   void resume(const State& state, Instant now);
 
  private:
@@ -215,18 +224,18 @@ class Raft {
     ReadId read;
     NodeId origin;
     LogIndex index;
-    u64 round = 0;  // zero: waits for a commit in the leader's own term
+    u64 round = 0;  // 0 until the leader has committed an entry in its term
     SNOWFLK_STATE(read, origin, index, round);
   };
 
-  // The state at the last check, for the invariants of two successive states.
+  // The state at the previous invariant check, used to check transitions.
   struct Seen {
     HardState hard_state;
     LogIndex commit_index;
-    Term commit_term;  // of the entry there
+    Term commit_term;  // term of the entry at `commit_index`
     LogIndex last_index;
     Term last_term;
-    NodeId leader;  // of this term, even if contact was lost since
+    NodeId leader;  // this term's leader, even if contact was lost since
     Role role = Role::follower;
     u64 log_changes = UINT64_MAX;  // Log::changes() after the last check of its terms
     SNOWFLK_STATE(hard_state, commit_index, commit_term, last_index, last_term, leader, role,
@@ -360,7 +369,7 @@ class Raft {
   bool read_round_wanted_ = false;
   NodeId transferee_;
   Instant transfer_deadline_ = kNever;
-  bool timeout_sent_ = false;  // to transferee_
+  bool timeout_sent_ = false;  // TimeoutNow was sent to `transferee_`
   bool uses_leases_ = false;
   Term lease_ended_in_;
 

@@ -1,4 +1,4 @@
-// Reads without the log (§8, thesis §6.4): which index a read must wait for.
+// ReadIndex (§8, thesis §6.4): linearizable reads that do not append to the log.
 //
 // One round of messages confirms the leadership for all reads that arrived before it. Reads that
 // arrive during a round wait together for the next one.
@@ -20,9 +20,9 @@ bool Raft::read_index(Instant now, ReadId read, Output& out) {
 }
 
 void Raft::on(Instant now, NodeId from, const ReadIndex& m, Output& out) {
-  if (role_ != Role::leader) return;              // The sender asks again.
+  if (role_ != Role::leader) return;              // The sender retries.
   if (m.term < hard_state_.current_term) return;  // The sender follows an earlier leader.
-  if (pending_reads_.size() >= options_.peer_reads_max) return;  // The sender asks again.
+  if (pending_reads_.size() >= options_.peer_reads_max) return;  // The sender retries.
   register_read(now, from, m.read, out);
 }
 
@@ -46,7 +46,7 @@ void Raft::register_read(Instant now, NodeId origin, ReadId read, Output& out) {
 // waits until it has done so." Until then its commit index may be behind what was acknowledged.
 void Raft::start_waiting_reads(Output& out) {
   if (role_ != Role::leader || pending_reads_.empty()) return;
-  if (pending_reads_.back().round != 0) return;  // None waits: reads start in order of arrival.
+  if (pending_reads_.back().round != 0) return;  // All reads already have a round.
   if (!committed_in_current_term()) return;
   const bool round_under_way = confirmed_round() < read_round_;
   for (PendingRead& pending : pending_reads_) {
@@ -63,8 +63,8 @@ void Raft::start_waiting_reads(Output& out) {
 // unaware. It issues a new round of heartbeats and waits for their acknowledgments from a majority
 // of the cluster."
 //
-// These are messages of their own, not the log's heartbeats: an echo does not depend on stored
-// state, so it need not wait for the entries that a follower is writing.
+// ReadRound is separate from AppendEntries heartbeats. Its reply does not depend on persistent
+// state, so it need not wait for the follower's pending writes.
 void Raft::start_read_round(Output& out) {
   SNOWFLK_ASSERT(role_ == Role::leader);
   SNOWFLK_ASSERT(read_round_wanted_);
@@ -91,18 +91,18 @@ void Raft::ask_for_echoes(Output& out) {
   }
 }
 
-// A newer leader would need the vote of a server in this majority, and none of them has voted in a
-// newer term when it echoes. So whatever a newer leader acknowledges comes after the reads of this
-// round, and they may be answered.
+// A newer leader needs a vote from some server in the replying majority, and none of them had voted
+// in a newer term when it replied. Any write that a newer leader acknowledges therefore completes
+// after this round's reads began, so they are safe to serve.
 void Raft::on(Instant /*now*/, NodeId from, const ReadRound& m, Output& out) {
   if (from == options_.self) return;
-  if (m.term < hard_state_.current_term) return;  // Replies to heartbeats tell it the newer term.
+  if (m.term < hard_state_.current_term) return;  // The sender learns our term via heartbeats.
   send(from, Gate::open, ReadRoundReply{.term = m.term, .round = m.round}, out);
 }
 
 void Raft::on(Instant now, NodeId from, const ReadRoundReply& m, Output& out) {
   if (role_ != Role::leader) return;
-  if (m.term < hard_state_.current_term) return;  // An answer to an earlier leadership.
+  if (m.term < hard_state_.current_term) return;  // A reply from an earlier term.
   if (!configuration().has(from)) return;
   Progress& progress = progress_[position(from)];
   progress.last_contact = now;
@@ -115,7 +115,7 @@ void Raft::answer_confirmed_reads(Output& out) {
   release_reads(confirmed_round(), out);
   if (!read_round_wanted_ || confirmed_round() < read_round_) return;
   start_read_round(out);
-  release_reads(confirmed_round(), out);  // A single voter is confirmed already.
+  release_reads(confirmed_round(), out);  // A sole voter confirms the round by itself.
 }
 
 // A majority still followed this leader after these reads arrived, so their indexes are current.
@@ -144,8 +144,8 @@ void Raft::answer_read(const PendingRead& pending, Output& out) {
        out);
 }
 
-/// After the leadership ends: reads of this node are told to ask again. Other servers ask again by
-/// themselves.
+/// On losing leadership, reports local reads as unconfirmed so that they are retried. Followers
+/// retry theirs after a timeout.
 void Raft::abandon_reads(Output& out) {
   for (const PendingRead& pending : pending_reads_) {
     if (pending.origin != options_.self) continue;
@@ -159,7 +159,7 @@ bool Raft::committed_in_current_term() const {
   return log_.term_at(commit_index_) == hard_state_.current_term;
 }
 
-/// The last read round that a majority has echoed in this term. This server needs no echo.
+/// The last read round that a quorum has acknowledged in this term, counting the leader implicitly.
 u64 Raft::confirmed_round() const {
   const Configuration& members = configuration();
   return members.majority_at([&](std::size_t at) {

@@ -1,4 +1,4 @@
-// §5.3 and §5.4.2, Leaders (Figure 2): what to send to whom, and what is committed.
+// The leader's side of log replication and commitment (Figure 2, §5.3, §5.4.2).
 #include <algorithm>
 
 #include "core/base/maybe.hpp"
@@ -35,9 +35,9 @@ void Raft::acknowledge_own_log(Output& out) {
 // at nextIndex"
 void Raft::replicate(NodeId to, Output& out) {
   SNOWFLK_ASSERT(to != options_.self);
-  // A voter may have an uncommitted promotion of this learner from an earlier term, and so need its
-  // vote. With a newer log than all voters the learner would refuse that, and it never stands
-  // itself. So it gets no entry until a majority has one of this term.
+  // Send a learner no entries until one from this term has committed. A voter may hold an
+  // uncommitted promotion of the learner from an earlier term, and so need its vote. A learner with
+  // a newer log than all voters would deny that vote, yet never campaign itself.
   if (!configuration().votes(to) && !committed_in_current_term()) return;
   Progress& progress = progress_[position(to)];
   const bool compacted = progress.next_index < log_.first_index();
@@ -96,12 +96,12 @@ void Raft::send_entries(NodeId to, Progress& progress, Output& out) {
     return;
   }
   SNOWFLK_ASSERT(count > 0);
-  progress.next_index = prev + count + 1;  // Pipelined: a refusal moves it back.
+  progress.next_index = prev + count + 1;  // Pipelined: a rejection moves it back.
   progress.inflight.add(prev + count, bytes);
 }
 
 /// Sends an AppendEntries without entries. Its consistency check also detects lost messages: a
-/// follower that lacks earlier entries refuses it.
+/// follower that lacks earlier entries rejects it.
 void Raft::send_heartbeat(NodeId to, Output& out) {
   Progress& progress = progress_[position(to)];
   const LogIndex prev = progress.next_index.previous();
@@ -129,7 +129,7 @@ void Raft::broadcast_heartbeat(Instant now, Output& out) {
       send_heartbeat(member, out);
     }
   }
-  if (confirmed_round() < read_round_) ask_for_echoes(out);  // A request or its echo may be lost.
+  if (confirmed_round() < read_round_) ask_for_echoes(out);  // Resend in case of message loss.
   ask_for_promises(now, out);
   send_timeout_now(true, out);
 }
@@ -144,14 +144,14 @@ void Raft::on_snapshot(NodeId from, LogIndex index, Output& out) {
 
 void Raft::on(Instant now, NodeId from, const AppendEntriesReply& m, Output& out) {
   if (role_ != Role::leader) return;
-  if (m.term < hard_state_.current_term) return;  // An answer to an earlier leadership.
+  if (m.term < hard_state_.current_term) return;  // A reply from an earlier term.
   // Thesis §4.2.2: a leader that has removed itself "replicates log entries but does not count
   // itself in majorities".
   if (!configuration().has(from)) return;
   Progress& progress = progress_[position(from)];
   progress.last_contact = now;
 
-  SNOWFLK_MAYBE(m.match_index < progress.match_index);  // Replies may overtake each other.
+  SNOWFLK_MAYBE(m.match_index < progress.match_index);  // Replies may be reordered.
   if (m.success) {
     SNOWFLK_ASSERT(m.match_index <= log_.last_index());
     // "If successful: update nextIndex and matchIndex for follower (§5.3)"
@@ -166,15 +166,15 @@ void Raft::on(Instant now, NodeId from, const AppendEntriesReply& m, Output& out
   send_timeout_now(false, out);
 }
 
-// "If AppendEntries fails because of log inconsistency: decrement nextIndex and retry (§5.3)", by
-// whole terms.
+// "If AppendEntries fails because of log inconsistency: decrement nextIndex and retry (§5.3)". The
+// follower's hint lets the leader skip whole terms.
 void Raft::on_refusal(Progress& progress, const AppendEntriesReply& m) {
   const LogIndex refused = m.match_index;
-  if (refused <= progress.match_index) return;  // Overtaken by a success.
+  if (refused <= progress.match_index) return;  // Stale: the index has matched since.
   const bool probing = progress.state == ProgressState::probe;
   SNOWFLK_MAYBE(probing);
   if (probing && refused != progress.next_index.previous()) return;  // Answers an older probe.
-  if (refused > log_.last_index()) return;                           // No message of this term.
+  if (refused > log_.last_index()) return;                           // Not sent in this term.
   const LogIndex highest = std::min(m.conflict_index, refused.previous());
   const LogIndex agreement = log_.agreement_bound(highest, m.conflict_term);
   progress.probe_from(std::max(agreement, progress.match_index).next());

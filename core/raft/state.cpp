@@ -1,4 +1,4 @@
-// Saves Raft's state as a plain value, and continues from one.
+// Saves and restores Raft's state for model checking.
 #include "core/raft/state.hpp"
 
 #include "core/raft/raft.hpp"

@@ -1,7 +1,7 @@
 // Raft's state as a plain value: everything that decides its next steps, except options and time.
 //
-// Exhaustive search keeps many states and continues from any of them. Reads, transfers and leases
-// are not included.
+// The model checker stores many states and resumes from any of them. Reads, leadership transfers
+// and leases are not included.
 #pragma once
 
 #include <vector>
@@ -21,7 +21,7 @@ struct State {
   NodeId leader;
   NodeId leader_of_term;  // the leader, even if contact with it was lost
   VoteSet votes;
-  std::vector<Progress> progress;  // a leader's: one for each member
+  std::vector<Progress> progress;  // leader only; one per member
 };
 
 }  // namespace snowflk::raft

@@ -1,5 +1,5 @@
-// Thesis §3.10: a leader hands over. It "stops accepting new client requests", "fully updates the
-// target server's log", and "sends a TimeoutNow request to the target server".
+// Leadership transfer (thesis §3.10). The leader "stops accepting new client requests", "fully
+// updates the target server's log", and "sends a TimeoutNow request to the target server".
 #include "core/raft/raft.hpp"
 
 namespace snowflk::raft {
@@ -15,13 +15,13 @@ void Raft::transfer(Instant now, NodeId target, Output& out) {
   send_timeout_now(false, out);
 }
 
-/// The leader also waits until its log is committed, so that it can tell its clients the outcomes
-/// of their writes. `again`: the message may have been lost.
+/// Sends TimeoutNow once the target has caught up and the whole log is committed, so that the
+/// leader can still report the outcome of every write. `again` resends a possibly lost message.
 void Raft::send_timeout_now(bool again, Output& out) {
   if (transferee_.nobody() || (timeout_sent_ && !again)) return;
   if (progress(transferee_).match_index < log_.last_index()) return;
   if (commit_index_ < log_.last_index()) return;
-  // The message may arrive at any later time, and it frees the voters from their promises.
+  // TimeoutNow may arrive at any later time and lets voters ignore the lease, so stop using it.
   end_lease();
   timeout_sent_ = true;
   send(transferee_, Gate::open, TimeoutNow{.term = hard_state_.current_term}, out);
