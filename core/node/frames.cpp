@@ -1,4 +1,4 @@
-// Validates each frame of a peer once, and gives its message to the owner that it concerns.
+// Validates incoming peer frames and dispatches each message to the responsible component.
 #include "core/base/assert.hpp"
 #include "core/node/api/advice.hpp"
 #include "core/node/parts.hpp"
@@ -14,7 +14,7 @@ void note_room(const Context& context, NodeId from, const wire::Room& room) {
 }  // namespace
 
 void Parts::on(const Context& context, const FrameReceived& input) {
-  // A node that starts again from a leader's snapshot still has clients who wait for their leader.
+  // While restarting from a leader's snapshot, the node still relays replies to forwarded commands.
   const bool only_replies = phase_ == Phase::booting && requests_.forwarded() > 0;
   const bool hears = phase_ == Phase::running || phase_ == Phase::waiting || is_repairing();
   if (!hears && !only_replies) return;
@@ -44,13 +44,14 @@ void Parts::on(const Context& context, const FrameReceived& input) {
 
 void Parts::on_introduction(const Context& context, const Introduced& said, bool asks) {
   if (!membership_.on_introduction(context, said, asks)) {
-    // Founders that have lost their disks may have begun anew, while later members go on. Then the
-    // two logs have different entries of equal terms, which no node could tell apart.
+    // Initial members that lost their disks may have bootstrapped a second cluster while members
+    // added later keep running. The two logs would then hold different entries with the same index
+    // and term, which Raft cannot detect.
     if (said.table.has_changed() && !membership_.directories().table().has_changed()) {
       return halt(context, HaltKind::refused,
                   "the cluster of member " + std::to_string(said.from.value) +
-                      " knows another data directory of this node, and has changed its members "
-                      "without this one. " +
+                      " expects a different data directory for this node, and has changed its "
+                      "membership without this one. " +
                       std::string{kJoinAnewAdvice});
     }
     return give_up_directory(context, said.from);
@@ -103,9 +104,9 @@ void Parts::on_message(const Context& context, NodeId from, const wire::Body& bo
       [&](const wire::NoRoom& said) { catch_up_.on_no_room(context, from, said); },
       [&](const wire::ClockReading& it) { clock.voters().on_reading(context, from, it); },
       [&](const wire::ClockProbe& it) { clock.voters().on_probe(context, from, it); },
-      [](const wire::RepairReply&) {},  // These two come late.
+      [](const wire::RepairReply&) {},  // Late replies: the repair is over.
       [](const wire::RebuildReply&) {},
-      [](const wire::Hello&) {},  // Hello and Ping are for the driver's links.
+      [](const wire::Hello&) {},  // The driver's transport handles Hello and Ping.
       [](const wire::Ping&) {},
       [](const wire::Introduction&) {},
       [](const wire::Directories&) {},

@@ -1,4 +1,4 @@
-// Gives each input to the owners that it concerns.
+// Dispatches each input to the responsible components.
 #include "core/base/assert.hpp"
 #include "core/node/api/part_options.hpp"
 #include "core/node/parts.hpp"
@@ -83,7 +83,7 @@ void Parts::on(const Context&, const ClientGone& input) { requests_.on_client_go
 void Parts::on(const Context& context, const Stop&) {
   stopping_ = true;
   stop_deadline_ = context.now + longest_stop(options_);
-  // A node that starts again from a snapshot still has requests to answer.
+  // A node that is restarting from a snapshot may still have pending requests.
   if (phase_ == Phase::booting && requests_.under_way() + requests_.parked() > 0) return;
   if (phase_ != Phase::running) halt(context, HaltKind::stopped, "stopped as asked");
 }
@@ -107,7 +107,7 @@ void Parts::on(const Context& context, const DiskDone& input) {
     if (membership_.on_done(context, input.up_to)) {
       const bool waited = phase_ == Phase::waiting;
       update_phase(context);
-      // A node that has just started has introduced itself.
+      // If that started the node, start() has already announced the directory ids.
       if (!waited || phase_ != Phase::running) membership_.introduce_to_all(context);
     }
     compactor_.on_done(context, input.up_to);
@@ -125,16 +125,16 @@ void Parts::on(const Context& context, const DiskRefused& input) {
   const auto fail = [&](std::string_view reason) { halt(context, HaltKind::disk_failed, reason); };
   listing_.on_refused(input.lane, input.sequence);
   if (repairer_.data_drop().owns_disk()) {
-    return fail("the disk failed while the node dropped its data");
+    return fail("the disk failed while the node was deleting its data to free space");
   }
   const bool in_background = input.lane == bitcask::Lane::background;
   if (in_background && disk_.on_refused(input.sequence)) return;
   const bool no_room = in_background && input.error == bitcask::DiskError::no_space;
-  if (is_repairing() && store_.survey() == nullptr && !no_room) {  // The store no longer looks.
+  if (is_repairing() && store_.survey() == nullptr && !no_room) {  // The store would ignore it.
     return fail("the disk failed before a repair could begin");
   }
   if (in_background && membership_.owns(input.sequence)) {
-    return fail("the ids of the members' directories could not be stored");
+    return fail("the members' data directory ids could not be stored");
   }
   if (no_room && compactor_.on_copy_refused(input)) return;
   if (in_background && (compactor_.on_refused(input) || installer_.on_refused(input))) {
@@ -163,12 +163,12 @@ void Parts::on_read_while_running(const Context& context, const ReadDone& input)
   ReadResult read =
       ReadResult::of(applier_.on_read(input.id, input.bytes, store_, context.out()), applier_);
   if (read.status == bitcask::ReadStatus::failed) {
-    return halt(context, HaltKind::disk_failed, "the disk could not read an entry of the log");
+    return halt(context, HaltKind::disk_failed, "the disk could not read a log entry");
   }
   if (read.place && !applier_.rot_is_in_value()) {
     return store_.refuse_rotten(*read.place, context.out());
   }
-  // The other owners handle their failed reads themselves.
+  // The remaining components handle their own read failures.
   if (!read.is_mine()) read = requests_.on_read(context, input);
   if (!read.is_mine()) read = replicator_.on_read(context, input);
   if (!read.is_mine()) read = compactor_.on_read(context, input);
@@ -189,7 +189,7 @@ void Parts::on_read_while_not_running(const Context& context, const ReadDone& in
   if (const ReadResult read = logged_.on_read(context, input); read.is_mine()) {
     if (read.place) store_.refuse_rotten(*read.place, context.out());
     if (read.status != bitcask::ReadStatus::failed) return;
-    return halt(context, HaltKind::disk_failed, "the disk could not read an entry of the log");
+    return halt(context, HaltKind::disk_failed, "the disk could not read a log entry");
   }
   const bitcask::ReadStatus status =
       restore_.on_read(input.id, input.bytes, applier_.replica(), context.out());
@@ -204,8 +204,8 @@ void Parts::on_read_while_not_running(const Context& context, const ReadDone& in
 void Parts::on_rotten_value(const Context& context, const bitcask::RecordLocation& location) {
   if (!context.serves_with_damage()) return store_.refuse_rotten(location, context.out());
   store_.report_rotten(location, context.out());
-  // Retire the damaged segment, or the next start would refuse the log. Not on a full disk, which
-  // may have no room for another segment.
+  // Retire the corrupt segment, or the next recovery would reject the log. Skip this on a full
+  // disk, where a new segment may not fit.
   if (!disk_.is_full()) store_.retire(location.segment);
 }
 

@@ -1,7 +1,17 @@
-// A node: the replicated store as one function, step(now, input, effects).
+// One replica of the store, as a deterministic sans-IO state machine: step(now, input, effects).
 //
-// It is a copyable value: it has no reference to a driver, and no callback. Its parts are in
-// parts.hpp, so that a change of one of them compiles few files again.
+// A node combines Raft, the Bitcask store and a replicated state machine. It performs no I/O, reads
+// no clock, starts no thread and has no entropy of its own. A driver supplies inputs and executes
+// the effects (api/boundary.hpp), so the simulator tests the same code that the server runs. A node
+// holds no callback or reference to its driver, so the simulator can copy it at any step.
+//
+// Invariants:
+// - A message that depends on persistent state is sent only after that state is durable.
+// - An entry is applied only when it is both committed and durable on this node.
+// - Raft exists only in the running phase. In other phases the node neither votes nor leads.
+// - The work per step is bounded. If more is ready, the node requests an immediate wake-up.
+//
+// A node is not thread-safe. The implementation is in parts.hpp (pimpl), to limit recompilation.
 #pragma once
 
 #include <memory>
@@ -35,11 +45,12 @@ class Node {
   Node& operator=(Node&& other) noexcept;
   ~Node();
 
-  /// Clears `effects`, then does what `input` leads to. REQUIRES: phase() is not stopped; `now`
-  /// does not go back.
+  /// Processes `input` and overwrites `effects` with the result. Fatal errors are reported as a
+  /// `Halt`.
+  /// REQUIRES: phase() is not stopped; `now.monotonic` never decreases.
   void step(const Now& now, const Input& input, Effects& effects);
 
-  // The rest is for reports, stories and checks.
+  // Read-only accessors for status reports, traces and checkers.
   [[nodiscard]] Phase phase() const;
   [[nodiscard]] const Options& options() const;
   /// Null unless the node is running.
@@ -50,10 +61,10 @@ class Node {
   [[nodiscard]] LogIndex durable_index() const { return store().durable_index(); }
   [[nodiscard]] u64 state_digest() const { return replica().digest(); }
   [[nodiscard]] Incarnation incarnation() const;
-  /// The latest configuration in its log, as of the last time that it ran.
+  /// The latest configuration in the log, as of when Raft last ran.
   [[nodiscard]] const raft::Configuration& members() const;
   [[nodiscard]] const MemberDirectories& directories() const;
-  /// Whether a majority knows another directory for this node.
+  /// Whether a majority rejects this node's directory id.
   [[nodiscard]] bool is_refused() const;
   [[nodiscard]] const Versions& versions() const;
   [[nodiscard]] const TypeVersions& type_versions() const;
@@ -61,46 +72,47 @@ class Node {
   [[nodiscard]] const SnapshotSender& snapshot_sender() const;
   [[nodiscard]] const Laggards& laggards() const;
 
-  /// How many requests of clients and peers it has accepted and not answered.
+  /// Number of pending requests from clients and peers.
   [[nodiscard]] std::size_t unanswered() const;
-  /// How many of those are in its log.
+  /// Number of pending requests that have been appended to the log.
   [[nodiscard]] std::size_t proposed() const;
 
-  /// Whether it runs, and all members can open a directory with a snapshot.
+  /// Whether the node is running and all members support snapshots.
   [[nodiscard]] bool can_compact() const;
-  /// Whether a snapshot or a merge is under way, or still to come after a Compact.
+  /// Whether a snapshot or merge is in progress, or pending after a `Compact` input.
   [[nodiscard]] bool is_compacting() const;
   [[nodiscard]] bool was_told_to_merge() const;
   [[nodiscard]] bool is_snapshotting() const;
   [[nodiscard]] bool is_merging() const;
-  /// Whether it sends, receives or installs a snapshot.
+  /// Whether the node is sending, receiving or installing a snapshot.
   [[nodiscard]] bool is_installing() const;
-  /// A sentence; empty unless it refuses to send or to install a snapshot.
+  /// Why the node refuses to send or install a snapshot. Empty if it does not.
   [[nodiscard]] const std::string& refused_install() const;
 
-  /// Whether its disk has no room but that of the reserve.
+  /// Whether the disk is full, apart from the reserve.
   [[nodiscard]] bool is_full() const;
-  /// Whether its disk is full, or would soon be with what it keeps for followers.
+  /// Whether the disk is full, or nearly full given the files retained for followers.
   [[nodiscard]] bool is_short_of_room() const;
-  /// The files of its directory; valid until the next step.
+  /// The files in the data directory. Valid until the next step.
   [[nodiscard]] std::span<const bitcask::FoundFile> files() const;
   [[nodiscard]] u64 file_bytes() const;
-  /// Whether all its disk operations have ended.
+  /// Whether all issued disk operations have completed.
   [[nodiscard]] bool disk_is_settled() const;
 
-  /// A sentence; empty unless it is refusing.
+  /// Why the node is out of service. Empty unless the phase is `refusing`.
   [[nodiscard]] std::string_view refusing_reason() const;
-  /// Whether it refuses, and tries to repair the damage.
+  /// Whether the node is out of service and trying to repair corruption.
   [[nodiscard]] bool is_repairing() const;
-  /// How often the scrub has read all data since the node last started.
+  /// Number of full scrub passes since the node last started.
   [[nodiscard]] u64 scrubs() const;
-  /// How many expired keys it has erased since it started.
+  /// Number of expired keys erased since the node started.
   [[nodiscard]] u64 reaped() const;
-  /// Whether it reads its directory. SNOWFLK_STATE does not list all that it knows then.
+  /// Whether the node is scanning its data directory. SNOWFLK_STATE omits some state during the
+  /// scan.
   [[nodiscard]] bool is_recovering() const {
     return phase() == Phase::booting || store().is_surveying();
   }
-  /// Its whole state, for those that hash, print or save it.
+  /// The complete internal state, for hashing, printing and saving.
   [[nodiscard]] const Parts& parts() const { return *parts_; }
 
  private:

@@ -1,8 +1,10 @@
-// The state of a node, and the routes between its owners.
+// The implementation of `Node`: owns the components and routes calls between them.
 //
-// Each owner has its own state, deadline and invariants. Calls go down to them with a Context. What
-// an owner cannot do itself, it returns, and this class acts on it at once. Only this class changes
-// the phase. docs/change/ARCHITECTURE.md has a picture.
+// Each component has its own state, timer deadline and invariants. It stores no pointer to another
+// component, which keeps the node copyable, and borrows shared state through a `Context`. A
+// component returns actions that it cannot take itself, such as stepping down, and this class
+// performs them immediately. Only this class changes the phase. See docs/change/ARCHITECTURE.md for
+// a diagram.
 #pragma once
 
 #include <optional>
@@ -23,7 +25,6 @@
 
 namespace snowflk::node {
 
-/// A copyable value.
 class Parts {
  public:
   explicit Parts(const Options& options);
@@ -32,7 +33,7 @@ class Parts {
  private:
   friend class Node;
 
-  // inputs.cpp: which owner each input goes to. It calls the others.
+  // inputs.cpp: dispatches inputs to components. Entry point for the groups below.
   void on(const Context& context, const Booted& input);
   void on(const Context& context, const DeadlinePassed& input);
   void on(const Context& context, const PeerUp& input);
@@ -49,7 +50,7 @@ class Parts {
   void on_read_while_not_running(const Context& context, const ReadDone& input);
   void on_rotten_value(const Context& context, const bitcask::RecordLocation& location);
 
-  // frames.cpp: the same for each frame of a peer.
+  // frames.cpp: dispatches peer messages to components.
   void on(const Context& context, const FrameReceived& input);
   void on_introduction(const Context& context, const Introduced& said, bool asks);
   void on_message(const Context& context, NodeId from, const wire::Body& body);
@@ -57,7 +58,7 @@ class Parts {
   void on_repair(const Context& context, NodeId from, const wire::Repair& request);
   void on_behind(const Context& context, NodeId from, const wire::Behind& told);
 
-  // settle.cpp: what follows each input.
+  // settle.cpp: polls the components after each input.
   void settle(const Context& context, bool ran);
   void send_gathered(const Context& context);
   void probe_while_in_doubt(const Context& context);
@@ -75,7 +76,7 @@ class Parts {
   [[nodiscard]] Instant deadline(const Context& context) const;
   void check_invariants(const Context& context);
 
-  // phases.cpp: the node's life. It calls none of the others.
+  // phases.cpp: lifecycle transitions. Does not call the groups above.
   void reopen(const Context& context);
   void cancel_background_work();
   void update_phase(const Context& context);
@@ -89,7 +90,7 @@ class Parts {
   void leave(const Context& context);
   void halt(const Context& context, HaltKind kind, std::string_view reason);
 
-  /// To be called after each call of Raft.
+  /// Must be called after every call into Raft that takes an `Output`.
   void handle_raft_output(const Context& context, const wire::AppendEntriesView* view = nullptr) {
     requests_.on_raft_output(context, replicator_.carry_out(context, membership_, view));
   }
@@ -104,26 +105,27 @@ class Parts {
   [[nodiscard]] bool is_repairing() const {
     return phase_ == Phase::refusing && repairer_.can_repair(options_, membership_, store_);
   }
-  /// Whether the node may start an election, as far as other things than Raft decide that.
+  /// Whether conditions outside Raft allow the node to start an election.
   [[nodiscard]] bool is_fit_to_lead(const Context& context) const {
     return !stopping_ && !disk_.is_unfit(context) && !membership_.directories().is_removed();
   }
   [[nodiscard]] bool disk_is_settled() const { return listing_.is_settled(outbox_.disk()); }
-  /// The reserve is taken back only when nothing needs it.
+  /// Whether a compaction or snapshot install needs the released reserve, so that it must not be
+  /// reallocated yet.
   [[nodiscard]] bool needs_reserve() const {
     return disk_.is_full() && (compactor_.is_active() || installer_.lacks_space());
   }
 
   Options options_;
   Phase phase_ = Phase::booting;
-  bool reopens_ = false;  // It has given up its id, and starts again soon.
+  bool reopens_ = false;  // the directory id was discarded, and a reopen is pending
   bool stopping_ = false;
-  bool answers_peers_ = false;  // It stops, and still has proposals from its time as a leader.
-  bool more_work_ = false;      // This step has made work ready that the next one can do at once.
+  bool answers_peers_ = false;  // stopping, with proposals still pending from its time as leader
+  bool more_work_ = false;      // more work is ready: request an immediate wake-up
   std::string refusing_reason_;
   Instant stop_deadline_ = kNever;
   Instant hand_over_deadline_ = kNever;
-  Term handed_over_in_;  // the last term in which it has tried a transfer of its own accord
+  Term handed_over_in_;  // last term in which the node tried an automatic leadership transfer
   Prng random_;
   Incarnation incarnation_;
 

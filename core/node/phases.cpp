@@ -1,4 +1,4 @@
-// Starts a node from its directory, changes its phase, and ends its incarnation.
+// The node's lifecycle: startup, phase transitions and shutdown.
 #include <algorithm>
 
 #include "core/base/assert.hpp"
@@ -11,7 +11,7 @@ namespace {
 constexpr std::string_view kStateDiffersText =
     "the state of this node differs from that of the majority: it waits for the leader's snapshot";
 
-/// `terms`: of the entries up to the snapshot.
+/// Builds Raft's log from the recovered entries. `terms` covers the entries up to the snapshot.
 raft::Log log_of(const bitcask::Recovered& recovered, const std::vector<raft::TermRun>& terms) {
   std::vector<raft::EntryInfo> entries;
   entries.reserve(recovered.entries.size());
@@ -35,8 +35,8 @@ Parts::Parts(const Options& options)
   SNOWFLK_ASSERT(!invalid(options));
 }
 
-/// Starts again, as after a restart: the directory is repaired, or holds the snapshot of another
-/// node.
+/// Reruns recovery in place, as after a restart. Used after a repair, a snapshot install or a
+/// change of the directory id.
 void Parts::reopen(const Context& context) {
   SNOWFLK_ASSERT(!raft_);
   SNOWFLK_ASSERT(phase_ == Phase::booting || phase_ == Phase::refusing);
@@ -58,7 +58,7 @@ void Parts::reopen(const Context& context) {
   update_phase(context);
 }
 
-/// REQUIRES: the disk has ended all operations.
+/// REQUIRES: no disk operation is in flight.
 void Parts::cancel_background_work() {
   SNOWFLK_ASSERT(!raft_);
   restore_ = {};
@@ -70,8 +70,7 @@ void Parts::cancel_background_work() {
   repairer_.cancel();
 }
 
-/// To be called whenever the state of the store, or what is known of the directories, may have
-/// changed.
+/// Must be called whenever the store's state or the directory ids may have changed.
 void Parts::update_phase(const Context& context) {
   if (phase_ == Phase::stopped) return;
   switch (store_.state()) {
@@ -115,9 +114,9 @@ void Parts::start_raft(const Context& context) {
   raft::HardState hard_state{.current_term = recovered.term, .voted_for = recovered.vote};
   const bool may_have_forgotten = hard_state.current_term.value == 0 || directories.is_reused();
   if (may_have_forgotten && hard_state.current_term < directories.lost_votes()) {
-    // The directory that this one replaces may have voted. So the node records a vote for itself in
-    // the last such term, and votes only in later ones. Once that is stored, it knows all its
-    // votes.
+    // The replaced directory may have voted. Record a self-vote in the last term in which it could
+    // have, so that the node votes only in later terms. Once that is persisted, the hard state can
+    // be trusted again.
     hard_state = {.current_term = directories.lost_votes(), .voted_for = options_.self};
   }
   raft::Log log = log_of(recovered, restore_.terms());
@@ -157,7 +156,7 @@ void Parts::start(const Context& context) {
   for (LogIndex index = store_.floor().next(); index <= store_.last_index(); index = index.next()) {
     versions.appended(index, raft_->log().entry(index).kind);
   }
-  // The version may have come with a snapshot, or a crash came before the metadata said so.
+  // The metadata may lag: the version arrived in a snapshot, or a crash preceded the update.
   store_.need_format(meta_format_of(versions.begun_by(store_.last_index()).second));
   auditor_.start(membership_);
   installer_.start(context);
@@ -171,8 +170,8 @@ void Parts::start(const Context& context) {
   membership_.type_versions().introduce_to_all(context);
 }
 
-/// The store has found rot. No one can tell what the log held there, so the node must not vote,
-/// lead or answer by it. It tells its clients why, until the damage is repaired.
+/// Takes the node out of service after corruption or divergence. Its data cannot be trusted, so it
+/// must not vote, lead or serve. Clients get the reason as an error until it is repaired.
 void Parts::refuse(const Context& context) {
   SNOWFLK_ASSERT(store_.state() == bitcask::StoreState::refusing);
   refusing_reason_ = store_.reason();
@@ -182,7 +181,8 @@ void Parts::refuse(const Context& context) {
   membership_.introduce_to_all(context);
 }
 
-/// The node takes part in nothing more. It starts again once its new id is durable.
+/// Leaves Raft after a rollback was detected. The node reopens once its new directory id is
+/// durable.
 void Parts::give_up_directory(const Context& context, NodeId told_by) {
   SNOWFLK_ASSERT(phase_ == Phase::running);
   context.emit(OlderCopy{.told_by = told_by});
@@ -196,18 +196,18 @@ void Parts::leave_raft(const Context& context) {
   SNOWFLK_ASSERT(phase_ != Phase::running);
   raft_.reset();
   replicator_.cancel();
-  requests_.expire(lend(context), kNever);  // Nothing else would answer them.
+  requests_.expire(lend(context), kNever);  // Fail all pending requests.
 }
 
-/// A node that was asked to stop halts once all requests that it has accepted are answered, all
-/// its changes are durable, and the end of its log is recorded. If that takes too long, as without
-/// a new leader, it halts at stop_deadline_.
+/// Completes a graceful shutdown once all accepted requests are answered, all writes are durable
+/// and the log end is recorded. If that takes too long, for example without a new leader, the node
+/// halts at `stop_deadline_`.
 ///
-/// A former leader also waits for the next one, until hand_over_deadline_ or until no other node is
-/// connected. Meanwhile the others may still forward writes to it. It refuses them: without an
-/// answer, their outcome would be unknown. The others may hear of the next leader a little later
-/// than this node, so it stays for the time of a heartbeat after that. A deposed leader also stays
-/// that long after its last answer, which the end of the stream could overtake.
+/// A former leader also waits for a successor, until `hand_over_deadline_` or until no member is
+/// connected. Followers may still forward writes to it, and rejecting them gives clients a definite
+/// failure instead of an unknown outcome. It lingers for one heartbeat interval after it learns of
+/// the successor, because followers may learn later. It also lingers that long after its last
+/// reply, so that closing the stream does not discard the reply.
 void Parts::leave_if_stopping(const Context& context) {
   SNOWFLK_ASSERT(stopping_ && phase_ == Phase::running);
   const Instant now = context.now;
@@ -231,13 +231,12 @@ void Parts::leave_if_stopping(const Context& context) {
   leave(context);
 }
 
-/// A node that was asked to stop may lose its place in the cluster meanwhile. It then has nothing
-/// to finish.
+/// A stopping node that has dropped out of Raft has nothing to drain and can halt immediately.
 bool Parts::may_leave_at_once() const {
   return stopping_ && (phase_ == Phase::waiting || phase_ == Phase::refusing);
 }
 
-/// Tells all clients who still wait that they get no answer.
+/// Fails all pending requests and halts.
 void Parts::leave(const Context& context) {
   SNOWFLK_ASSERT(stopping_);
   const u64 given_up = requests_.under_way();

@@ -1,5 +1,5 @@
-// After each input, the owners do all that it has made possible, as far as the step's budget
-// allows.
+// After each input, polls every component once, within the step's budget, and computes the next
+// timer deadline. If that unblocks a component polled earlier, `more_work_` requests another step.
 #include <algorithm>
 #include <utility>
 
@@ -15,20 +15,23 @@ void begin_version_if_due(const Requests::Lent& lent, Requests& requests) {
   }
 }
 
-/// A small entry can compute a large value, which stays in memory until the disk takes it.
+/// Whether applying must pause until derived values are flushed. A small entry can compute a large
+/// value, which stays in memory until it is written.
 bool awaits_computed(const Context& context) {
   constexpr u16 kSince = 6;
   return context.options.version >= kSince &&
          context.store.derived_load() > context.options.bounds.derived_bytes_max;
 }
 
-/// A leader appends ticks and switches of the type without a request.
+/// Whether the leader may need to append entries on its own: ticks for key expiry, or type
+/// upgrades.
 bool may_append_own(const Context& context, const Membership& membership) {
   return context.leads() && (context.records().deadlines().next() != bitcask::kNoDeadline ||
                              membership.type_versions().is_due(context));
 }
 
-/// Returns whether installs need another turn: a doubt ends one, and its end allows the next.
+/// Runs the consistency check. Returns true if snapshot sending must be polled again: a leader
+/// stops sending while it suspects that its state has diverged, and resumes once that is resolved.
 bool audit(const Context& context, Auditor& auditor, Membership& membership, bool is_sending) {
   const bool was_in_doubt = auditor.comparison().is_in_doubt();
   auditor.go_on(context, membership);
@@ -37,8 +40,8 @@ bool audit(const Context& context, Auditor& auditor, Membership& membership, boo
 
 }  // namespace
 
-/// `ran`: the node was running before the input. If it was not, it does not halt in this step, so
-/// that observers see the state in which it started.
+/// `ran` is true if the node was running before this input. A node that has only just started does
+/// not complete a shutdown in the same step, so that observers can see its recovered state.
 void Parts::settle(const Context& context, bool ran) {
   more_work_ = false;
   if (phase_ == Phase::booting && context.now >= stop_deadline_) return leave(context);
@@ -50,7 +53,7 @@ void Parts::settle(const Context& context, bool ran) {
   if (is_repairing()) repair(context);
   if (installer_.is_installing() && phase_ != Phase::stopped) install(context);
   if (phase_ != Phase::running) return;
-  // This input may have completed a snapshot, and Raft must not send the entries that have left.
+  // This input may have completed a snapshot, and Raft must not send compacted entries.
   raft_->compact(store_.floor());
   const Requests::Lent lent = lend(context);
   send_gathered(context);
@@ -68,16 +71,16 @@ void Parts::settle(const Context& context, bool ran) {
     requests_.propose_switch(lent);
     const LogIndex configured = raft_->configuration_index();
     requests_.go_on(lent);
-    // Fewer voters may confirm a round of reads, after the reads have had their turn.
+    // A smaller quorum may have confirmed a ReadIndex round after the reads were polled.
     if (raft_->configuration_index() != configured) more_work_ = true;
   } while (replicator_.has_durable_message(store_));
   if (requests_.wants_round(context)) more_work_ = true;
   reaper_.go_on(context.now, context.records(), options_.bounds);
   tend_storage(context);
   if (phase_ != Phase::running) return;
-  // A leader that is stopping hands over, also if it has only just won an election. It first
-  // finishes its requests, because the next leader could overwrite uncommitted entries. A single
-  // voter has no successor, so it keeps leading.
+  // A stopping leader transfers leadership, even if it was only just elected. It drains its
+  // requests first, because the next leader could overwrite uncommitted entries. A sole voter has
+  // no successor and keeps leading.
   if (stopping_ && context.leads() && !context.is_only_voter() &&
       requests_.proposed() + requests_.reading() == 0) {
     hand_over_deadline_ = std::min(stop_deadline_, context.now + options_.election_timeout_max * 2);
@@ -93,8 +96,9 @@ void Parts::send_gathered(const Context& context) {
   handle_raft_output(context);
 }
 
-/// A follower reports an installed snapshot only in answer to a part, and a leader in doubt sends
-/// none. So before each comparison it asks those that wait whether its log now suffices.
+/// A follower reports an installed snapshot only in reply to a chunk, and a leader with suspect
+/// state sends none. Before each consistency check, such a leader therefore probes whether the
+/// followers that await a snapshot can now catch up from the log.
 void Parts::probe_while_in_doubt(const Context& context) {
   if (context.now < auditor_.deadline() || !auditor_.comparison().is_in_doubt()) return;
   const LogIndex compacted = raft_->log().first_index().previous();
@@ -104,9 +108,11 @@ void Parts::probe_while_in_doubt(const Context& context) {
   handle_raft_output(context);
 }
 
-/// Room, snapshots, merges and installs. A received snapshot makes the node start again.
+/// Polls free space, compaction, scrubbing and snapshot transfers. A fully received snapshot takes
+/// the node out of the running phase.
 void Parts::tend_storage(const Context& context) {
-  // The reserve and the compactor have their turn before the installs, on which they depend.
+  // The reserve and the compactor depend on snapshot transfers but are polled first, so detect
+  // changes and request another step.
   const auto installs = [&] { return std::pair{needs_reserve(), catch_up_.sender().index()}; };
   const auto before = installs();
   if (disk_.watch_room(context, needs_reserve())) compactor_.compact_all(context, membership_);
@@ -134,8 +140,9 @@ void Parts::tend_storage(const Context& context) {
   if (requests_.parked() != 0 || may_append_own(context, membership_)) more_work_ = true;
 }
 
-/// A leader that should not lead tries one transfer, and steps down if that fails. Unless it
-/// `waits`, it only tells a successor that has its whole log, and steps down at once.
+/// Gives up leadership: tries one transfer per term, and steps down if that fails. If `waits` is
+/// false, sends TimeoutNow only to a successor that is already caught up, and steps down
+/// immediately.
 void Parts::hand_over(const Context& context, raft::StepDownReason why, bool waits) {
   SNOWFLK_ASSERT(context.leads());
   if (std::exchange(handed_over_in_, context.term()) != context.term()) {
@@ -145,10 +152,11 @@ void Parts::hand_over(const Context& context, raft::StepDownReason why, bool wai
   }
   if (waits && !raft_->transferee().nobody()) return;
   step_down(context, why);
-  more_work_ = true;  // The owners that have had their turn end their work as a leader.
+  more_work_ = true;  // Components that were already polled must see the role change.
 }
 
-/// If the target of a transfer is gone, a leader that must go takes another. Any other one goes on.
+/// Handles an unreachable transfer target. A leader that has to resign picks another target;
+/// otherwise the transfer is aborted.
 void Parts::watch_transferee(const Context& context) {
   if (raft_->transferee().nobody() || !Membership::is_gone(context, raft_->transferee())) return;
   const bool must_go = handed_over_in_ == context.term() || !context.members.votes(options_.self);
@@ -164,8 +172,8 @@ void Parts::watch_transferee(const Context& context) {
 void Parts::apply_committed(const Context& context) {
   SNOWFLK_ASSERT(phase_ == Phase::running);
   applier_.set_has_peers(!context.is_alone());
-  // A majority without this node may commit an entry that is not durable here yet. It is applied
-  // only when it is durable, because the state machine keeps the places of values in the log.
+  // A majority may commit an entry before it is durable here. Wait for local durability, because
+  // the keydir points to values inside the log files.
   const LogIndex last = std::min(raft_->commit_index(), store_.durable_index());
   while (outbox_.budget().may_apply() && !awaits_computed(context)) {
     const auto entry = applier_.next(last, raft_->log(), store_, context.out());
@@ -176,9 +184,9 @@ void Parts::apply_committed(const Context& context) {
                       " of the log cannot be applied: " + std::string{as_text(entry->reply)});
     }
     outbox_.budget().spend_entry(context.replica.last_work());
-    // Replies can differ although states do not: under an earlier minor, or while a user's program
-    // is replaced. That must not keep members apart for good. So the digest begins anew with the
-    // comparisons, and with each leader.
+    // Replies can differ between replicas with equal state: under older protocol versions, or
+    // during a user program's upgrade. To keep this from looking like permanent divergence, reset
+    // the digest at every non-command entry, such as a version entry or a new leader's no-op.
     const raft::EntryKind kind = raft_->log().entry(entry->index).kind;
     if (kind != raft::EntryKind::command &&
         membership_.versions().in_use(entry->index) >= wire::Compare::kSince) {
@@ -210,7 +218,7 @@ void Parts::compact(const Context& context) {
   const bool was_sending = catch_up_.sender().active();
   if (!options_.compacts_on_request) catch_up_.bound_what_is_kept(context, room);
   if (was_sending && !catch_up_.sender().active()) {
-    more_work_ = true;  // It judges the next one too.
+    more_work_ = true;  // The next transfer must be checked against the limit too.
   }
   const Compactor::Outcome outcome =
       compactor_.go_on(context, membership_,
@@ -228,7 +236,7 @@ void Parts::receive_snapshot(const Context& context) {
   SNOWFLK_ASSERT(phase_ == Phase::running || phase_ == Phase::refusing);
   installer_.resume(context);
   if (!installer_.is_active()) return;
-  // A node that has dropped its data has room for its reserve again, and so for large files.
+  // After deleting its data, the node can reallocate its reserve, which allows large files again.
   if (!raft_ && disk_.is_full() && !needs_reserve()) disk_.take_reserve_back(context);
   const bool lacked_space = installer_.lacks_space();
   const bool goes_on = installer_.go_on(context, raft_ ? context.term() : repairer_.sender_term());
@@ -238,7 +246,7 @@ void Parts::receive_snapshot(const Context& context) {
   if (phase_ == Phase::running) phase_ = Phase::booting;
   raft_.reset();
   replicator_.cancel();
-  requests_.give_up_proposals(context);  // A snapshot does not tell their outcomes.
+  requests_.give_up_proposals(context);  // A snapshot does not reveal their outcomes.
   catch_up_.end_install(store_);
 }
 
@@ -263,11 +271,11 @@ void Parts::repair(const Context& context) {
   SNOWFLK_ASSERT(phase_ == Phase::refusing);
   if (installer_.is_installing()) return;
   if (repairer_.is_dropping()) {
-    // This ends with a start that finds the data gone, and so asks for a snapshot.
+    // After the deletion, recovery finds the data missing and requests a snapshot.
     if (!disk_is_settled()) return;
     cancel_background_work();
     if (!repairer_.data_drop().go_on(listing_.files(), context.out().disk)) return;
-    phase_ = Phase::booting;  // Nothing is repaired yet.
+    phase_ = Phase::booting;  // Keeps reopen() from emitting `Repaired`.
     return reopen(context);
   }
   const bool settled = disk_is_settled() && !membership_.directories().owes_reason();
@@ -293,7 +301,8 @@ void Parts::flush(const Context& context) {
   store_.flush(context.now, raft_->commit_index(), context.out());
   if (awaited && !awaits_computed(context)) more_work_ = true;
   if (had_space && disk_.out_of_space(context)) more_work_ = true;  // A leader steps down.
-  // A batch makes room in the log. A sealed segment or a witness may make a snapshot due.
+  // Writing a batch frees append capacity. A sealed segment or a sync marker may trigger a
+  // snapshot.
   if (disk_.awaits_room() && outbox_.disk().operations().size() != operations) more_work_ = true;
   if (!options_.compacts) return;
   if (store_.sealed_segments() != sealed || (store_.is_quiet() && !was_quiet)) more_work_ = true;
@@ -331,7 +340,7 @@ Instant Parts::deadline(const Context& context) const {
       return std::min(repairer_.deadline(), installer_.deadline());
     case Phase::running: break;
   }
-  if (context.outbox.budget().spent()) return Instant{0};  // There may be more.
+  if (context.outbox.budget().spent()) return Instant{0};  // Work may have been deferred.
   return std::min({stop_deadline_, hand_over_deadline_, raft_->deadline(), store_.deadline(),
                    requests_.deadline(), compactor_.deadline(), catch_up_.deadline(),
                    installer_.deadline(), repairer_.scrub_deadline(), auditor_.deadline(),

@@ -1,11 +1,11 @@
-// The ends of reasons for a halt on which a driver acts.
+// Suffixes of `Halt::reason` that drivers recognise and act on.
 #pragma once
 
 #include <string_view>
 
 namespace snowflk::node {
 
-/// The node's directory belongs to a second cluster with the same id, and must not serve again.
+/// The data directory belongs to a second cluster with the same id and must never be used again.
 inline constexpr std::string_view kJoinAnewAdvice =
     "Start the node with --join and its --node-id on an empty directory, and run member replace";
 

@@ -1,12 +1,13 @@
-// The boundary of the core: what happened (Input), and what the core wants done (Effects).
+// The sans-IO interface between a node and its driver (the simulator or the server). An `Input`
+// reports what happened, and `Effects` lists the I/O that the node requests.
 //
-// There is one way in and one way out, and the core never calls out. The effects of a step have no
-// order, except that each lane of disk operations is a FIFO. If something must wait, it waits
-// inside the core until an Input allows it, so a driver has no protocol to get wrong.
+// The core never calls the driver. The effects of a step are unordered, except that each lane
+// (queue) of disk operations is FIFO. An effect that depends on another is held inside the core
+// until an input reports completion, so a driver has no ordering protocol to get wrong.
 //
-// Lifetimes. An Input borrows its bytes for the length of the step. Frames and replies in Effects
-// stay valid until the next step of the same node, or until its end. The bytes of a Write stay
-// valid and in place until their DiskDone.
+// Lifetimes: an input borrows its bytes for the duration of the step. Frames and replies in
+// `Effects` stay valid until the node is stepped again or destroyed. The buffer of a `Write` stays
+// valid, at the same address, until its `DiskDone`.
 #pragma once
 
 #include <concepts>
@@ -24,48 +25,48 @@
 
 namespace snowflk::node {
 
-/// The time by the node's own clocks. `monotonic` never goes back; `wall` may jump.
+/// The node's local clocks. `monotonic` never decreases; `wall` may jump.
 struct Now {
   Instant monotonic;
   WallTime wall;
 };
 
-/// A client's connection. The driver numbers them, and uses no number twice in one incarnation.
+/// Identifies a client connection. The driver must not reuse an id until the node restarts.
 struct ClientId {
   static constexpr bool kScalar = true;
   u64 value = 0;
   friend constexpr auto operator<=>(ClientId, ClientId) = default;
 };
-/// One request of a client. The driver counts the requests of each client upwards.
+/// Identifies a request. The driver assigns increasing ids to the requests of each client.
 struct RequestId {
   static constexpr bool kScalar = true;
   u64 value = 0;
   friend constexpr auto operator<=>(RequestId, RequestId) = default;
 };
 
-// ---- What happened -------------------------------------------------------------------------
+// ---- Inputs --------------------------------------------------------------------------------
 
-/// The first input of an incarnation, and only the first. `files`: all files of the node's
-/// directory. `ids`: the contents of ids.0 and ids.1, 4096 bytes each, with zeros for what is not
-/// there. Ids that come from no file count as durable.
+/// Must be the first input after a start, and is not repeated. `files` lists the data directory.
+/// `ids` holds the contents of ids.0 and ids.1, each padded with zeros to 4096 bytes. Ids that the
+/// driver supplies without a backing file are treated as durable.
 struct Booted {
   u64 entropy = 0;
   std::span<const bitcask::FoundFile> files;
   Bytes ids;
 };
-/// Effects::deadline has passed. Harmless if it comes early or without need.
+/// `Effects::deadline` has passed. Early and spurious wake-ups are harmless.
 struct DeadlinePassed {};
-/// One whole frame of a peer, as wire/frame.hpp cuts it. The core validates it.
+/// One complete frame from a peer (see wire/frame.hpp). The core validates it.
 struct FrameReceived {
   NodeId from;
   Bytes frame;
 };
-/// There is a new stream to and from `peer`. Each has a larger epoch than the one before.
+/// A bidirectional stream to `peer` was established. `epoch` increases with each new stream.
 struct PeerUp {
   NodeId peer;
   u64 epoch = 0;
 };
-/// That stream broke: the outcome of unanswered commands that were forwarded on it is unknown.
+/// The stream broke. Unanswered commands that were forwarded on it have an unknown outcome.
 struct PeerDown {
   NodeId peer;
   u64 epoch = 0;
@@ -75,59 +76,62 @@ struct ClientRequest {
   ClientId client;
   RequestId request;
   Bytes command;
-  /// A hint. The core may then leave work to the next step, which it asks for at once.
+  /// Hints that more requests follow. The core may then batch work into the next step, for which it
+  /// requests an immediate wake-up.
   bool more_follow = false;
 };
-/// The client left: its unanswered requests need no answer.
+/// The client disconnected. Its pending requests need no reply.
 struct ClientGone {
   ClientId client;
 };
-/// All operations of `lane` up to `up_to` are done. Harmless if it comes late.
+/// All operations on `lane` up to sequence number `up_to` have completed. May be reported late.
 struct DiskDone {
   bitcask::Lane lane = bitcask::Lane::log;
   u64 up_to = 0;
 };
-/// Operation `sequence` of `lane` has failed; those before it are done, and those after it go on.
+/// Operation `sequence` on `lane` failed. Earlier ones have completed, and later ones still run.
 struct DiskRefused {
   bitcask::Lane lane = bitcask::Lane::log;
   u64 sequence = 0;
   bitcask::DiskError error = bitcask::DiskError::io;
 };
-/// `bytes` may be fewer than asked for: then the core asks again. No bytes: the file ends.
+/// A disk read completed. The core retries after a short read. Empty `bytes` means end of file.
 struct ReadDone {
   bitcask::DiskReadId id;
   std::expected<Bytes, bitcask::DiskError> bytes;
 };
-/// Stop cleanly: a leader steps down first. Halt follows when all is durable.
+/// Requests a graceful shutdown. A leader steps down first. `Halt` follows once all state is
+/// durable.
 struct Stop {};
-/// Start an election now, without a pre-vote. Nothing happens if the node leads already, does not
-/// run, or has a disk that is full or stalled.
+/// Starts an election immediately, without a pre-vote. Ignored if the node is already the leader,
+/// is not running, or has a full or stalled disk.
 struct Campaign {};
-/// Take a snapshot now, and merge every file with dead records. Nothing happens if the node does
-/// not run, or while a member runs a version that has no snapshots.
+/// Takes a snapshot and merges every file that has dead records. Ignored if the node is not
+/// running, or if a member's version does not support snapshots.
 struct Compact {
-  /// With Options::compacts_on_request, the last entry to leave the log; 0: the last applied one.
+  /// With `Options::compacts_on_request`, the last entry to compact. 0 means the last applied
+  /// entry.
   LogIndex up_to = {};
 };
 
 using Input = std::variant<Booted, DeadlinePassed, FrameReceived, PeerUp, PeerDown, ClientRequest,
                            ClientGone, DiskDone, DiskRefused, ReadDone, Stop, Campaign, Compact>;
 
-// ---- What the core wants done --------------------------------------------------------------
+// ---- Effects -------------------------------------------------------------------------------
 
-/// How a frame travels. A datagram may be lost, duplicated or reordered, and a driver without room
-/// for it drops it. A stream delivers frames in order and never twice; it may break, and then both
-/// ends get PeerDown.
+/// Delivery guarantees of a frame. A datagram may be lost, duplicated or reordered; a driver drops
+/// it if its send buffer is full. A stream delivers frames in order and at most once. If it breaks,
+/// both ends receive `PeerDown`.
 enum class Channel : u8 { datagram, stream };
 
 struct Send {
   NodeId to;
   Channel channel = Channel::datagram;
-  u64 epoch = 0;  // stream: its epoch; if the stream has another one now, drop the frame
+  u64 epoch = 0;  // streams only: drop the frame unless this is still the stream's epoch
   Bytes frame;
 };
-/// `reply` is as machine/reply.hpp encodes it. A request gets at most one reply. A driver
-/// cuts off a client that does not read its replies.
+/// A reply to a client, encoded as in machine/reply.hpp. A request gets at most one. The driver
+/// disconnects a client that does not read its replies.
 struct Reply {
   ClientId client;
   RequestId request;
@@ -135,18 +139,18 @@ struct Reply {
 };
 
 SNOWFLK_ENUM(HaltKind,
-             stopped,     // as asked
+             stopped,     // graceful shutdown
              refused,     // the directory or configuration cannot be used; a restart does not help
              disk_failed  // an fsync or write failed; a restart recovers
 );
-/// The incarnation is over: the driver must not step this node again.
+/// The node has stopped. The driver must not step it again.
 struct Halt {
   HaltKind kind = HaltKind::stopped;
-  std::string reason;  // one sentence
-  u64 given_up = 0;    // requests under way whose clients are told that there is no answer
+  std::string reason;  // human-readable
+  u64 given_up = 0;    // in-flight requests that the shutdown failed with an error
 };
 
-/// Reused from step to step: step() clears it and frees nothing.
+/// The output of one step. `step()` clears it but keeps its capacity, so drivers should reuse it.
 struct Effects {
   std::vector<Send> sends;
   std::vector<Reply> replies;
@@ -154,12 +158,12 @@ struct Effects {
   std::vector<bitcask::DiskRead> reads;
   std::vector<Halt> halt;        // at most one
   Instant deadline = kNever;     // the latest time for the next step; replaces the previous one
-  std::vector<std::byte> arena;  // the bytes of frames and replies
-  std::vector<Event> events;     // what the step did, for traces and checks
+  std::vector<std::byte> arena;  // backing storage for frames and replies
+  std::vector<Event> events;     // for traces and checkers
 };
 
-/// A driver carries out each kind of effect. A new kind gets a line here and one in perform(). Then
-/// a driver compiles only if it can carry it out.
+/// A driver must handle every kind of effect. Add new kinds here and in `perform()`, so that a
+/// driver that lacks a handler fails to compile.
 template <class D>
 concept Driver = requires(D driver, const Send& send, const Reply& reply, const bitcask::DiskOp& op,
                           const bitcask::DiskRead& read, const Halt& halt, Instant deadline,

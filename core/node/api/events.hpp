@@ -1,4 +1,4 @@
-// All events of a node: its own, and those of the modules, joined.
+// Events that a node reports for logs, traces and checkers, including those of Raft and the store.
 #pragma once
 
 #include <string_view>
@@ -11,7 +11,7 @@
 
 namespace snowflk::node {
 
-/// The node has recovered its directory and takes part from now on.
+/// Recovery has finished, and the node now participates in Raft.
 struct Started {
   static constexpr std::string_view kName = "started";
   Incarnation incarnation;
@@ -20,7 +20,7 @@ struct Started {
   LogIndex commit_index;
   SNOWFLK_FIELDS(Started, incarnation, term, last_index, commit_index);
 };
-/// An entry was applied. `digest` is that of the state after it.
+/// An entry was applied. `digest` is the state digest after it.
 struct Applied {
   static constexpr std::string_view kName = "applied";
   LogIndex index;
@@ -36,52 +36,55 @@ struct FrameRejected {
   FrameFault fault = FrameFault::too_short;
   SNOWFLK_FIELDS(FrameRejected, from, fault);
 };
-/// The node found rot in its log: until that is repaired, it does not vote, campaign or serve.
+/// The node detected corruption. It does not vote, campaign or serve until it is repaired.
 struct Refusing {
   static constexpr std::string_view kName = "refusing";
   static constexpr auto fields() { return field_list(); }
 };
 
-/// `member` shows another directory than the cluster knows of it: nothing that it says counts.
+/// `member` presented a different directory id than the cluster has on record. Its messages are
+/// ignored.
 struct MemberRefused {
   static constexpr std::string_view kName = "member_refused";
   NodeId member;
   SNOWFLK_FIELDS(MemberRefused, member);
 };
-/// The directory is new. The node waits until the cluster begins, and does not take part before.
+/// The data directory is new. The node waits for cluster bootstrap or admission before it
+/// participates.
 struct Waiting {
   static constexpr std::string_view kName = "waiting";
   static constexpr auto fields() { return field_list(); }
 };
-/// `by` knows another directory of this node, which has lost its disk.
+/// Member `by` has a different directory id on record for this node, so this node has lost its
+/// disk.
 struct NotKnown {
   static constexpr std::string_view kName = "not_known";
   NodeId by;
   SNOWFLK_FIELDS(NotKnown, by);
 };
 
-/// From now on, the cluster uses what this version has added (versions.hpp).
+/// The cluster has activated this protocol version (see versions.hpp).
 struct VersionBegun {
   static constexpr std::string_view kName = "version_begun";
   u16 version = 0;
   SNOWFLK_FIELDS(VersionBegun, version);
 };
-/// `member` runs an earlier version than the cluster uses: what it says does not count.
+/// `member` runs an older protocol version than the cluster requires. Its votes and
+/// acknowledgements are ignored.
 struct MemberTooOld {
   static constexpr std::string_view kName = "member_too_old";
   NodeId member;
   SNOWFLK_FIELDS(MemberTooOld, member);
 };
 
-/// At a start: the state machine continues from a snapshot, as it was after the entry at `index`.
+/// During startup, the state machine was restored from the snapshot at `index`.
 struct Restored {
   static constexpr std::string_view kName = "restored";
   LogIndex index;
-  u64 digest = 0;  // of the state
+  u64 digest = 0;  // state digest
   SNOWFLK_FIELDS(Restored, index, digest);
 };
-/// A snapshot of the state after the entry at `index` counts from now on. The log holds no entries
-/// up to `floor` any more.
+/// A snapshot at `index` has taken effect. The log is compacted up to and including `floor`.
 struct SnapshotTaken {
   static constexpr std::string_view kName = "snapshot_taken";
   LogIndex index;
@@ -89,7 +92,7 @@ struct SnapshotTaken {
   SNOWFLK_FIELDS(SnapshotTaken, index, floor);
 };
 
-/// All of the leader's snapshot is here. The node starts again from it: its own log is gone.
+/// The leader's snapshot has been fully received. The node discards its log and restarts from it.
 struct SnapshotReceived {
   static constexpr std::string_view kName = "snapshot_received";
   LogIndex index;
@@ -97,70 +100,71 @@ struct SnapshotReceived {
   SNOWFLK_FIELDS(SnapshotReceived, index, from);
 };
 
-/// A merge has emptied so many files. The snapshot that begins removes them.
+/// A merge has made `files` files obsolete. The snapshot now being written removes them.
 struct FilesMerged {
   static constexpr std::string_view kName = "files_merged";
   u64 files = 0;
   SNOWFLK_FIELDS(FilesMerged, files);
 };
 
-/// A peer has sent a copy of what is damaged here.
+/// A peer sent its copy of an entry or value that is corrupt on this node.
 struct CopyReceived {
   static constexpr std::string_view kName = "copy_received";
   NodeId from;
-  LogIndex index;  // of the entry; 0: it is a value
+  LogIndex index;  // the entry's index, or 0 for a value
   u64 bytes = 0;
   SNOWFLK_FIELDS(CopyReceived, from, index, bytes);
 };
 
-/// The damage cannot be patched: the node asks for the leader's snapshot.
+/// The corruption cannot be repaired in place, so the node requests the leader's snapshot.
 struct SnapshotWanted {
   static constexpr std::string_view kName = "snapshot_wanted";
   static constexpr auto fields() { return field_list(); }
 };
 
-/// The damage is gone. The node starts again.
+/// The corruption has been repaired. The node reopens its store.
 struct Repaired {
   static constexpr std::string_view kName = "repaired";
   static constexpr auto fields() { return field_list(); }
 };
 
-/// The node's own snapshot is damaged. It takes a whole new one.
+/// The local snapshot is corrupt. The node replaces it with a new full snapshot.
 struct SnapshotDamaged {
   static constexpr std::string_view kName = "snapshot_damaged";
   static constexpr auto fields() { return field_list(); }
 };
 
-/// The disk has become full, or has room again.
+/// The disk has become full, or has free space again.
 struct RoomChanged {
   static constexpr std::string_view kName = "room_changed";
   bool full = false;
   SNOWFLK_FIELDS(RoomChanged, full);
 };
 
-/// A comparison of the members' states after the entry at `index` has another result than the one
-/// before it (comparison.hpp).
+/// The replica consistency check at `index` gave a different result than the previous check (see
+/// comparison.hpp).
 struct StatesCompared {
   static constexpr std::string_view kName = "states_compared";
   LogIndex index;
-  u64 differing = 0;      // how many members; 0: all agree again
+  u64 differing = 0;      // number of diverged members; 0 if all agree again
   bool disputed = false;  // no majority agrees with the leader
   SNOWFLK_FIELDS(StatesCompared, index, differing, disputed);
 };
 
-/// The directory is an older copy of the one that `told_by` knows. It gives up its id.
+/// A message from `told_by` proved that the data directory was rolled back to a stale copy. The
+/// node discards its directory id.
 struct OlderCopy {
   static constexpr std::string_view kName = "older_copy";
   NodeId told_by;
   SNOWFLK_FIELDS(OlderCopy, told_by);
 };
 
-/// Why a leader gives up an install.
+/// Why a leader aborts a snapshot transfer.
 SNOWFLK_ENUM(Hindrance,
              silent,    // the follower does not answer
-             too_slow,  // the log has outgrown its bound
-             own_room,  // the leader needs the room
-             no_room    // the follower has none
+             too_slow,  // the log retained for the follower exceeds its limit
+             own_room,  // the leader is low on disk space
+             no_room    // the follower is out of disk space
 );
 /// The leader stops sending its snapshot to `member`. It tries again later.
 struct InstallGivenUp {
@@ -169,26 +173,27 @@ struct InstallGivenUp {
   Hindrance why = Hindrance::silent;
   SNOWFLK_FIELDS(InstallGivenUp, member, why);
 };
-/// `member` has no room to catch up. While that lasts, the leader keeps nothing for it.
+/// `member` lacks the disk space to catch up. Meanwhile the leader retains no log for it.
 struct MemberLacksRoom {
   static constexpr std::string_view kName = "member_lacks_room";
   NodeId member;
   SNOWFLK_FIELDS(MemberLacksRoom, member);
 };
-/// The node drops its data to make room for a snapshot. It counts nowhere until it has that.
+/// The node deletes its data to make space for a snapshot. It is part of no quorum until it has
+/// installed one.
 struct DataDropped {
   static constexpr std::string_view kName = "data_dropped";
   static constexpr auto fields() { return field_list(); }
 };
 
-/// The command of the entry that is applied next needs a value that is damaged, and does without.
+/// The command at `index` needed a corrupt value and was applied without it.
 struct ValueLacked {
   static constexpr std::string_view kName = "value_lacked";
   LogIndex index;
   SNOWFLK_FIELDS(ValueLacked, index);
 };
 
-/// The node knows that its removal is committed. It starts no election, and serves no client.
+/// The node has learned that its removal is committed. It no longer campaigns or serves clients.
 struct Removed {
   static constexpr std::string_view kName = "removed";
   static constexpr auto fields() { return field_list(); }

@@ -1,4 +1,4 @@
-// The constants of a node, and the relations between the limits of its formats. Its bounds are in
+// Node constants and consistency checks between format limits. The tunable limits are in
 // core/base/bounds.hpp.
 #pragma once
 
@@ -9,11 +9,11 @@
 
 namespace snowflk::limits {
 
-// A peer can send every command that a client may ask for, and every node can store what it sends.
+// Every valid command must fit in a replicated entry, and every entry in a log batch.
 static_assert(machine::kCommandBytesMax <= wire::kEntryBytesMax);
 static_assert(wire::kEntryBytesMax <= bitcask::kBatchBytesMax);
 
-/// For this many maximum election timeouts, a node expects that a peer may ask for a repair.
+/// How long a node retains extra log for repair requests from peers, in maximum election timeouts.
 inline constexpr i64 kRepairWaitTimeouts = 4;
 
 }  // namespace snowflk::limits

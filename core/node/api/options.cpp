@@ -1,4 +1,4 @@
-// Validates Options: says why they cannot start a node.
+// Range checks for `Options`.
 #include "core/node/api/options.hpp"
 
 #include <algorithm>
@@ -37,22 +37,22 @@ std::optional<std::string> invalid_times(const Options& options) {
     return "the election timeout is not longer than the heartbeat interval";
   }
   if (options.election_timeout_max < options.election_timeout_min) {
-    return "the longest election timeout is shorter than the shortest";
+    return "the maximum election timeout is less than the minimum";
   }
   if (options.park_timeout <= Duration{0}) return "the park timeout is not positive";
   if (options.request_timeout <= Duration{0}) return "the request timeout is not positive";
-  if (options.drift_ppm_max > kDriftPpmMax) return "the bound of drift is more than 50 %";
+  if (options.drift_ppm_max > kDriftPpmMax) return "the clock drift bound exceeds 50 %";
   return std::nullopt;
 }
 
 std::optional<std::string> invalid_sizes(const Options& options) {
   if (options.segment_bytes < kSegmentBytesMin || options.segment_bytes % kBlockBytes != 0) {
-    return "the size of a segment is below 65536 bytes, or not a multiple of 4096";
+    return "the segment size is below 65536 bytes, or not a multiple of 4096";
   }
   if (options.segment_bytes > bitcask::kSegmentBytesMax) return "a segment is larger than 1 GiB";
   if (options.batch_bytes_max > bitcask::kBatchBytesMax) return "a batch is larger than 4 MiB";
   if (options.batch_bytes_max == 0 || options.batch_bytes_max > options.segment_bytes / 4) {
-    return "the size of a batch is 0, or more than a quarter of a segment";
+    return "the batch size is 0, or more than a quarter of a segment";
   }
   return std::nullopt;
 }

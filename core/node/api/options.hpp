@@ -1,7 +1,7 @@
-// The options of one incarnation of a node: its id, its peers, its timeouts and sizes.
+// Startup options of a node: its id, peers, timeouts and sizes.
 //
-// Safety depends on no option that a server sets, except on the bound of drift if it uses leases.
-// Each may have any value in its range, and invalid() checks the ranges.
+// Of the options that a server sets, only the clock drift bound affects safety, and only with
+// leases. Any value within range is allowed; `invalid()` checks the ranges.
 #pragma once
 
 #include <optional>
@@ -21,81 +21,81 @@ struct Options {
   const machine::Type* type = nullptr;  // the state machine that is replicated; never null
   ClusterId cluster;
   NodeId self;
-  /// The founders: the members at index 0, ascending; 1 to 9. `self` is one, unless it joins.
+  /// The 1 to 9 initial members, in ascending order. Includes `self` unless `joins` is set.
   std::vector<NodeId> voters;
-  bool joins = false;         // A new directory founds no cluster: it waits until one admits it.
-  bool bootstrap = false;     // whether an empty directory may be started
-  bool trusts_state = false;  // whether this start ends a doubt about the state (comparison.hpp)
-  Duration election_timeout_min = milliseconds(150);  // §9.3's range
+  bool joins = false;         // with a new directory, join an existing cluster
+  bool bootstrap = false;     // allow starting from an empty directory
+  bool trusts_state = false;  // clear a suspected divergence at startup (comparison.hpp)
+  Duration election_timeout_min = milliseconds(150);  // range recommended in §9.3
   Duration election_timeout_max = milliseconds(300);
   Duration heartbeat_interval = milliseconds(50);
   Duration park_timeout = milliseconds(600);      // how long a request waits for a leader
-  Duration scrub_interval = seconds(3600);        // before each reading of all data; 0: none
-  Duration request_timeout = milliseconds(5000);  // then the outcome of a write is "unknown"
+  Duration scrub_interval = seconds(3600);        // pause between scrubs; 0 disables them
+  Duration request_timeout = milliseconds(5000);  // after this, a write's outcome is unknown
   /// A multiple of 4096, at least 64 KiB; a batch that needs a larger segment gets one.
   u64 segment_bytes = 64ULL << 20;
-  /// The payload bytes that one write gathers; at most a quarter of segment_bytes. It does not
-  /// bound commands: a larger entry becomes a batch of its own, so nodes may differ in this.
+  /// Maximum payload bytes per group commit; at most a quarter of `segment_bytes`. A larger entry
+  /// gets a batch of its own, so this does not limit command size and may differ between nodes.
   u64 batch_bytes_max = 4ULL << 20;
   u64 value_cache_bytes = 64ULL << 20;  // memory for values and recent entries
-  /// Whether a leader answers reads by a lease. Then no member's clock may run faster or slower
-  /// than real time by more than so many parts per million.
+  /// Enables lease-based reads. Every member's clock rate must then stay within `drift_ppm_max`
+  /// parts per million of real time.
   bool leases = false;
   u32 drift_ppm_max = 110'000;  // Linux lets a time daemon slew a clock by a little over 10 %.
-  NodeBounds bounds;            // Only simulated nodes have others than the shipped ones.
-  /// Whether a leader that no majority answers steps down, and whether a node that hears a leader
-  /// refuses its vote to others. Safety depends on neither. Only simulated nodes do without.
+  NodeBounds bounds;            // Only the simulator overrides the defaults.
+  /// CheckQuorum: a leader steps down if it loses contact with a majority. Leader stickiness: a
+  /// node that has recently heard from a leader denies votes. Neither affects safety, and only the
+  /// simulator disables them.
   bool check_quorum = true;
   bool leader_stickiness = true;
-  /// Whether a change of one voter goes through a joint configuration too. Only simulated nodes do
-  /// without.
+  /// Use joint consensus even for single-voter changes. Only the simulator disables this.
   bool joint_changes = true;
-  /// Whether a node of a cluster that has begun introduces itself to its peers when it starts. Off
-  /// in simulated worlds that begin with known ids.
+  /// Exchange directory ids with peers on every start, not only during bootstrap. Disabled in
+  /// simulations that preassign the ids.
   bool introduces = true;
-  /// The version of the node (core/node/membership/versions.hpp). An earlier one than this
-  /// program's lacks all that came later. Only simulated nodes have another one.
+  /// The node's protocol version (core/node/membership/versions.hpp). The simulator lowers it to
+  /// emulate older releases, which disables all newer features.
   u16 version = wire::kFrameMinor;
-  /// The version that the cluster uses before its log names one. Only simulated clusters begin with
-  /// a later one than clusters that were made before versions were told apart.
+  /// The cluster's protocol version until a log entry activates another. Real clusters use the
+  /// default, which predates version negotiation; only the simulator starts with a newer one.
   u16 first_version = wire::kFirstMinor;
-  /// Whether the node takes snapshots, and merges files that mostly hold dead records. Off in some
-  /// simulated worlds.
+  /// Enables snapshots and merges of files with mostly dead records. Disabled in some simulations.
   bool compacts = true;
-  /// Whether it repairs damage from its peers, and whether it keeps room for a full disk. Off in
-  /// some simulated worlds.
+  /// Enable repair of corruption from peers, and the disk space reserve. Disabled in some
+  /// simulations.
   bool repairs = true;
   bool reserves = true;
-  /// Whether it keeps a copy of each hint (core/bitcask/compaction/hint_copies.hpp). Off in some
-  /// simulated worlds.
+  /// Keep a redundant copy of each hint file (core/bitcask/compaction/hint_copies.hpp). Disabled in
+  /// some simulations.
   bool copies_hints = true;
-  /// Whether it records the durable end of its log (core/bitcask/format/log_end.hpp). Off in
-  /// simulated worlds that model earlier releases.
+  /// Record the durable end of the log (core/bitcask/format/log_end.hpp). Disabled in simulations
+  /// of older releases.
   bool records_log_end = true;
-  /// Whether a leader stamps entries by the wall clocks of a majority, and not by its own. Off in
-  /// some simulated worlds.
+  /// Derive entry timestamps from the wall clocks of a majority instead of the leader's alone.
+  /// Disabled in some simulations.
   bool agrees_on_time = true;
-  /// Whether entries leave the log only by a Compact, and exactly as far as it says. Each entry
-  /// then takes a segment, so this suits only short scripted runs.
+  /// Compact the log only on a `Compact` input, and exactly up to the requested index. Each entry
+  /// then occupies a segment, so this only suits short scripted runs.
   bool compacts_on_request = false;
 
-  bool check_expensive_invariants = false;  // the O(n) parts, on in the simulator
+  bool check_expensive_invariants = false;  // O(n) checks, enabled in the simulator
 };
 
-/// Whether the node's version knows the ids of directories
+/// Whether the protocol version supports directory ids
 /// (core/node/membership/member_directories.hpp).
 constexpr bool knows_ids(const Options& options) {
   return options.version >= wire::kSinceOf<wire::Introduction>;
 }
 
-/// Whether the node's version compares states and notices older copies of directories.
+/// Whether the protocol version supports replica consistency checks and detects rolled-back data
+/// directories.
 constexpr bool audits(const Options& options) { return options.version >= wire::Compare::kSince; }
 
-/// Whether the node's version asks members before it counts on them: for a change of the members,
-/// and as the target of a transfer.
+/// Whether the protocol version verifies that members are reachable before a membership change or a
+/// leadership transfer.
 constexpr bool checks_presence(const Options& options) { return options.version >= 6; }
 
-/// Whether the node's version sends the entries of requests that come together in one message.
+/// Whether the protocol version batches the entries of simultaneous requests into one message.
 constexpr bool gathers_entries(const Options& options) { return options.version >= 6; }
 
 /// The metadata format that makes programs older than `version` refuse a directory. The first
@@ -104,14 +104,14 @@ constexpr u16 meta_format_of(u16 version) {
   return version > wire::kFirstMinor ? static_cast<u16>(version - wire::kFirstMinor) : u16{0};
 }
 static_assert(meta_format_of(wire::kFrameMinor) == bitcask::kMetaFormat,
-              "a new minor comes with a new format of the metadata");
+              "each protocol version needs a new metadata format version");
 
-/// A node that is asked to stop halts within this time.
+/// Upper bound on the duration of a graceful shutdown.
 inline Duration longest_stop(const Options& options) { return options.election_timeout_max * 4; }
 
 inline constexpr u32 kDriftPpmMax = 500'000;
 
-/// Says in a sentence why `options` cannot start a node; nothing if they can.
+/// Returns an error message if `options` are invalid, otherwise nullopt.
 std::optional<std::string> invalid(const Options& options);
 
 }  // namespace snowflk::node

@@ -1,4 +1,4 @@
-// What a node tells its Raft and its store of its own options.
+// Derives the options of Raft and the store from the node's options.
 #pragma once
 
 #include "core/base/siphash.hpp"

@@ -1,4 +1,4 @@
-// The phases of a node's life. docs/change/ARCHITECTURE.md has a picture of them.
+// The lifecycle phases of a node. See docs/change/ARCHITECTURE.md for the state diagram.
 #pragma once
 
 #include "core/base/describe.hpp"
@@ -6,11 +6,11 @@
 namespace snowflk::node {
 
 SNOWFLK_ENUM(Phase,
-             booting,  // It reads its directory, and tells clients that it is loading.
-             waiting,  // Its directory is new, and its cluster has not begun, or knows another one.
+             booting,  // Recovering from disk. Clients get a LOADING error.
+             waiting,  // New data directory: awaiting cluster bootstrap or admission.
              running,
-             refusing,  // It has found rot, and takes part in nothing until that is repaired.
-             stopped    // It has halted, and the driver steps it no more.
+             refusing,  // Corrupt or diverged: out of service until repaired.
+             stopped    // Halted. The driver must not step the node again.
 );
 
 }  // namespace snowflk::node

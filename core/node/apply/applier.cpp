@@ -1,4 +1,4 @@
-// Applies committed entries, one after the other.
+// Applies committed entries in log order.
 #include "core/node/apply/applier.hpp"
 
 #include <algorithm>
@@ -18,8 +18,9 @@ std::optional<Replacement> replacement_in(const std::optional<machine::AdminComm
 
 constexpr std::size_t kPrefetchedEntries = 16;
 
-/// Most commands put their first record. If it has no value, as in INCR, most read the old value.
-/// Their cache misses overlap if all are asked for at once.
+/// Prefetches the keys of the next entries so that their CPU cache misses overlap. Most commands
+/// write the key of their first record. If that record has no value, as for INCR, they usually also
+/// read the old value.
 void prefetch_after(LogIndex index, const bitcask::Store& store, const bitcask::Records& records) {
   std::array<Bytes, kPrefetchedEntries> keys{};
   std::array<Bytes, kPrefetchedEntries> read_keys{};
@@ -50,7 +51,7 @@ std::optional<AppliedEntry> Applier::next(LogIndex last, const raft::Log& log,
     recovered_next_ = 0;
   }
   if (index > last || fetch_.reads_several()) return std::nullopt;
-  if (fetch_.is_reading() && !store.payload(index)) return std::nullopt;  // The value comes first.
+  if (fetch_.is_reading() && !store.payload(index)) return std::nullopt;  // Finish that read first.
   const raft::EntryInfo& entry = log.entry(index);
   const machine::EntryHead head{.index = index, .term = entry.term, .time = store.time_at(index)};
   reply_.clear();
@@ -59,7 +60,7 @@ std::optional<AppliedEntry> Applier::next(LogIndex last, const raft::Log& log,
     const u16 begins = raft::version_of(entry.kind);
     if (begins != 0) replica_.machine().begin_version(begins);
     replica_.skip(head);
-    ahead_.applied(index);  // A configuration has a payload, which may have been asked for.
+    ahead_.applied(index);  // A configuration's payload may have been read ahead.
     if (entry.kind == raft::EntryKind::configuration) machine::ReplyWriter{reply_}.ok();
     return AppliedEntry{
         .index = index, .term = entry.term, .payload_hash = replica_.last_hash(), .reply = reply_};
@@ -108,8 +109,8 @@ machine::ApplyStatus Applier::apply_command(const machine::EntryHead& head, u32 
   return ran;
 }
 
-/// The place of the payload in the log; and those of the values which the entry computed, if an
-/// earlier incarnation has already written them.
+/// Returns the payload's location in the log, and the locations of any derived values that were
+/// persisted for the entry before a restart.
 machine::EntryPlace Applier::place_of(LogIndex index, u32 size, const bitcask::Store& store) {
   SNOWFLK_ASSERT(index <= store.durable_index());
   const bitcask::RecordLocation payload = store.record_location(index, 0, std::max(size, 1U));

@@ -1,9 +1,9 @@
 // "If commitIndex > lastApplied: increment lastApplied, apply log[lastApplied] to state machine"
 // (Figure 2), once the entry is durable here as well.
 //
-// Owns the state machine, and fetches what an entry needs before its turn: its payload, if memory
-// no longer has it, and the values that its command reads. It does not know the clients: the node
-// answers them.
+// The applier owns the state machine. Before it applies an entry, it loads the payload and the
+// values that the command reads, if they are not in memory. Replying to clients is the caller's
+// job.
 #pragma once
 
 #include <optional>
@@ -18,7 +18,7 @@
 
 namespace snowflk::node {
 
-/// A member has lost its disk, and takes part with another directory from now on.
+/// Records the new directory id of a member whose disk was replaced.
 struct Replacement {
   NodeId member;
   u64 directory = 0;
@@ -29,40 +29,39 @@ struct AppliedEntry {
   LogIndex index;
   Term term;
   u64 payload_hash = 0;  // hash64(payload, 0)
-  Bytes reply;  // of a command or a configuration. Borrowed until the next call that is not const.
+  Bytes reply;  // for commands and configurations; valid until the applier's next non-const call
   std::optional<Replacement> replacement = std::nullopt;
-  bool lacked_value = false;  // Its command needed a damaged value.
-  bool stops = false;  // It was not applied, and this program never can. `reply` is the reason.
+  bool lacked_value = false;  // the command needed a corrupt value
+  bool stops = false;         // this binary can never apply the entry; `reply` holds the reason
 };
 
-/// A copyable value.
 class Applier {
  public:
-  /// `version`: the node's. Commands that came later are skipped.
+  /// `version` is the node's protocol version. Commands added in later versions are skipped.
   Applier(const machine::Type& type, const bitcask::Records::Options& options, u16 version)
       : replica_(type, options), version_(version) {}
 
-  /// `recovered`: the values that earlier incarnations computed for entries, and wrote to disk.
+  /// `recovered` lists derived values (such as INCR results) that were persisted before the
+  /// restart.
   void start(std::vector<bitcask::DerivedDurable>&& recovered) {
     recovered_ = std::move(recovered);
   }
   /// Whether other nodes apply the log too.
   void set_has_peers(bool has_peers) { has_peers_ = has_peers; }
 
-  /// Applies the next entry. Returns nothing if it is beyond `last`, or if the disk has not yet
-  /// delivered all that it needs. REQUIRES: last <= store.durable_index(), and all entries up to
-  /// `last` are committed.
+  /// Applies the next entry. Returns nullopt if it is beyond `last` or still waits for disk reads.
+  /// REQUIRES: last <= store.durable_index(), and all entries up to `last` are committed.
   std::optional<AppliedEntry> next(LogIndex last, const raft::Log& log, bitcask::Store& store,
                                    bitcask::Output out);
-  /// Takes the result of a disk read. Returns not_mine for a read that belongs to another part.
+  /// Handles a completed disk read. Returns `not_mine` if another component issued it.
   bitcask::ReadStatus on_read(bitcask::DiskReadId id,
                               std::expected<Bytes, bitcask::DiskError> bytes,
                               const bitcask::Store& store, bitcask::Output out);
-  /// The place of the rot. REQUIRES: on_read returned rot.
+  /// The location of the corrupt record. REQUIRES: on_read() reported corruption.
   [[nodiscard]] const bitcask::RecordLocation& rotten() const { return rotten_; }
-  /// Whether that is a value that a command needs, and not an entry.
+  /// Whether the corruption is in a value that a command reads, rather than in a log entry.
   [[nodiscard]] bool rot_is_in_value() const { return fetch_.is_damaged(rotten_); }
-  /// These computed values are durable now, at these places.
+  /// Records the on-disk locations of derived values that have become durable.
   void derived_durable(std::span<const bitcask::DerivedDurable> derived);
 
   [[nodiscard]] LogIndex applied() const { return replica_.applied(); }
@@ -79,11 +78,11 @@ class Applier {
   ApplyAhead ahead_;
   Fetch fetch_;
   bitcask::RecordLocation rotten_;
-  std::vector<bitcask::DerivedDurable> recovered_;  // ascending, of entries not applied yet
+  std::vector<bitcask::DerivedDurable> recovered_;  // sorted by index; for unapplied entries
   std::size_t recovered_next_ = 0;
   bool has_peers_ = false;
 
-  // Reused from entry to entry.
+  // Scratch buffers, reused across entries.
   std::vector<std::byte> reply_;
   std::vector<bitcask::Derived> derived_;
   std::optional<machine::AdminCommand> order_;

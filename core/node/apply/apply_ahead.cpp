@@ -1,4 +1,4 @@
-// Reading ahead of apply, a bounded number of entries at a time.
+// Issues bounded read-ahead and verifies the results.
 #include "core/node/apply/apply_ahead.hpp"
 
 #include <algorithm>
@@ -28,7 +28,7 @@ void ApplyAhead::ask(LogIndex first, LogIndex last, const bitcask::Store& store,
   const NodeBounds& bounds = store.bounds();
   const bool many = last - first >= bounds.many_entries;
   const std::size_t most = many ? bounds.many_entries : bounds.read_ahead_max;
-  std::size_t group = 0;  // the first entry of the read that is put together
+  std::size_t group = 0;  // first entry of the coalesced read being built
   bitcask::RecordLocation read;
   const auto issue = [&] {
     if (group == ahead_.size()) return;
@@ -86,7 +86,7 @@ bitcask::ReadStatus ApplyAhead::take(std::size_t at, std::expected<Bytes, bitcas
   }
   const bitcask::ReadVerdict verdict = ahead.tries.missed(good.error());
   if (verdict == bitcask::ReadVerdict::again) {
-    ahead.id = store.read_payload(ahead.index, out);  // This one alone.
+    ahead.id = store.read_payload(ahead.index, out);  // Retry only this entry.
     ahead.offset = 0;
     return bitcask::ReadStatus::taken;
   }

@@ -1,7 +1,7 @@
-// Reads payloads of committed entries back from the log before it is their turn to be applied.
+// Read-ahead for the payloads of committed entries that are waiting to be applied.
 //
-// Needed after a start, and when the log has outgrown the memory for recent entries. If many
-// entries wait, those that lie side by side in the log are read at once.
+// Needed after a restart, and when unapplied entries no longer fit in the entry cache. With a large
+// backlog, adjacent entries are coalesced into one disk read.
 #pragma once
 
 #include <optional>
@@ -13,20 +13,19 @@
 
 namespace snowflk::node {
 
-/// A copyable value.
 class ApplyAhead {
  public:
-  /// The payload of `index`. If it is not in memory, returns nothing, and asks the disk for it and
-  /// for those after it, up to `last`. Borrowed until the next call.
+  /// Returns the payload of `index`, valid until the next call. If it is not in memory, returns
+  /// nullopt and starts reading from `index` up to at most `last`.
   std::optional<Bytes> payload(LogIndex index, LogIndex last, const bitcask::Store& store,
                                bitcask::Output out);
-  /// Takes the result of a disk read. Returns not_mine for a read that belongs to another part.
+  /// Handles a completed disk read. Returns `not_mine` if another component issued it.
   bitcask::ReadStatus on_read(bitcask::DiskReadId id,
                               std::expected<Bytes, bitcask::DiskError> bytes,
                               const bitcask::Store& store, bitcask::Output out);
-  /// The place of the rot. REQUIRES: on_read returned rot.
+  /// The location of the corrupt record. REQUIRES: on_read() reported corruption.
   [[nodiscard]] const bitcask::RecordLocation& rotten() const { return rotten_; }
-  /// Entries up to `index` are applied: drops what was read of them.
+  /// Discards the buffered payloads up to `index`, which has been applied.
   void applied(LogIndex index);
 
  private:
@@ -34,19 +33,19 @@ class ApplyAhead {
   bitcask::ReadStatus take(std::size_t at, std::expected<Bytes, bitcask::DiskError> bytes,
                            const bitcask::Store& store, bitcask::Output out);
 
-  /// A start fills all slots once, and they stay for as long as the node runs.
+  /// Larger buffers are freed after use. Log replay fills every slot, and slots are never freed.
   static constexpr std::size_t kKeptBytesMax = 256;
   struct Ahead {
     LogIndex index;
     bitcask::DiskReadId id;
     bitcask::ReadRetries tries;
     bool arrived = false;
-    u64 offset = 0;  // of the payload, in what is read
+    u64 offset = 0;  // payload offset within the coalesced read
     std::vector<std::byte> payload;
     void release() { release_if_large(payload, kKeptBytesMax); }
     SNOWFLK_STATE(index, id, tries, arrived, offset, payload);
   };
-  Ring<Ahead> ahead_;  // ascending, without gaps
+  Ring<Ahead> ahead_;  // consecutive indexes
   bitcask::RecordLocation rotten_;
   SNOWFLK_STATE(ahead_, rotten_);
 };

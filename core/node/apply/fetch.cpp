@@ -1,4 +1,4 @@
-// Asks for the values of one command, and judges them when they come.
+// Issues the disk reads for one command's values and verifies their checksums.
 #include "core/node/apply/fetch.hpp"
 
 #include <set>
@@ -48,7 +48,7 @@ bitcask::ReadStatus Fetch::on_read(bitcask::DiskReadId id,
     return bitcask::ReadStatus::taken;
   }
   if (store.was_merged(location)) {
-    // The key is elsewhere by now. The command runs again and asks for it there.
+    // A merge has moved the record. The command is retried and requests the new location.
     return bitcask::ReadStatus::taken;
   }
   const bitcask::ReadVerdict verdict = asked->tries.missed(record.error());

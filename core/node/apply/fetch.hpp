@@ -13,38 +13,39 @@
 
 namespace snowflk::node {
 
-/// The error for a client whose command needs the damaged value at `location`.
+/// Returns the error message for a command that needs the corrupt value at `location`.
 std::string damage_text(const bitcask::RecordLocation& location);
 
-/// A copyable value. Reused: cleared, never freed.
+/// Reusable across commands: call `clear()` between them.
 class Fetch {
  public:
-  /// The values loaded so far, for an attempt to run the command.
+  /// Returns the values loaded so far, for one attempt to execute the command.
   machine::LoadedValues given() {
     wanted_.clear();
     return {operands_, wanted_};
   }
-  /// A damaged value that the attempt has wanted.
+  /// Returns the location of a corrupt value that the last attempt requested, if any.
   [[nodiscard]] std::optional<bitcask::RecordLocation> damaged() const;
-  /// Whether a value of this command was found damaged at `location`.
+  /// Whether the value at `location` is known to be corrupt.
   [[nodiscard]] bool is_damaged(const bitcask::RecordLocation& location) const {
     return operands_.is_damaged(location);
   }
   [[nodiscard]] bool is_reading() const { return !asked_.empty(); }
-  /// Whether another attempt would be in vain. One for each value would take quadratic time.
+  /// Whether several reads are still in flight. Callers then postpone the retry, because rerunning
+  /// the command after every read would take quadratic time.
   [[nodiscard]] bool reads_several() const { return asked_.size() > 1; }
-  /// Of all records that it has asked for.
+  /// Total size of the records requested from disk.
   [[nodiscard]] u64 bytes() const { return bytes_; }
-  /// The attempt waits: asks the disk for the values that it wanted.
+  /// Starts disk reads for the values that the last attempt was missing.
   void ask(const bitcask::Store& store, bitcask::Output out);
-  /// Takes the result of a disk read. Returns not_mine for a read that belongs to another part.
+  /// Handles a completed disk read. Returns `not_mine` if another component issued it.
   /// `records` may cache the value.
   bitcask::ReadStatus on_read(bitcask::DiskReadId id,
                               std::expected<Bytes, bitcask::DiskError> bytes,
                               const bitcask::Store& store, bitcask::Records& records,
                               bitcask::Output out);
 
-  /// The place of the rot. REQUIRES: on_read returned rot.
+  /// The location of the corrupt record. REQUIRES: on_read() reported corruption.
   [[nodiscard]] const bitcask::RecordLocation& rotten() const { return rotten_; }
   void clear() {
     operands_.clear();

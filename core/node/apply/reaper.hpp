@@ -1,4 +1,5 @@
-// Erases expired keys, a table at a time. No reply depends on it: it only frees memory and space.
+// Erases expired keys in the background, one keydir table at a time. This only reclaims memory and
+// disk space; replies do not depend on it.
 #pragma once
 
 #include "core/base/state.hpp"
@@ -6,7 +7,6 @@
 
 namespace snowflk::node {
 
-/// A copyable value.
 class Reaper {
  public:
   void go_on(Instant now, bitcask::Records& records, const NodeBounds& bounds) {
@@ -19,7 +19,7 @@ class Reaper {
   [[nodiscard]] Instant deadline(const bitcask::Records& records) const {
     return records.deadlines().expired() == 0 ? kNever : next_at_;
   }
-  /// How many keys it has erased.
+  /// Number of keys erased so far.
   [[nodiscard]] u64 reaped() const { return reaped_; }
 
  private:

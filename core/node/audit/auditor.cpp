@@ -36,7 +36,7 @@ void Auditor::go_on(const Context& context, Membership& membership) {
       if (takes_part(peer)) context.send(peer, *table);
     }
     on_table(context, membership, self, *table);
-    SNOWFLK_ASSERT(!comparison_.is_outvoted());  // Only a majority with the leader outvotes.
+    SNOWFLK_ASSERT(!comparison_.is_outvoted());  // A leader cannot be outvoted.
   }
 }
 
@@ -45,7 +45,8 @@ void Auditor::follow_members(const Membership& membership) {
   comparison_.set_members(membership.members(), membership.configured());
 }
 
-// The only member is its own majority, once no truncation can bring the others back.
+// A sole member is its own majority, so its state is authoritative. Wait until the configuration is
+// applied, because a truncation could otherwise bring the other members back.
 void Auditor::end_dispute(const Context& context, Membership& membership) {
   SNOWFLK_ASSERT(context.is_alone());
   const LogIndex applied = context.replica.applied();

@@ -1,5 +1,5 @@
-// Sends the frames with which members compare their states (comparison.hpp), and stores what a
-// restart must not forget of the result.
+// Drives the replica consistency check (comparison.hpp): sends its messages and persists the
+// results that must survive a restart.
 #pragma once
 
 #include "core/node/audit/comparison.hpp"
@@ -7,19 +7,18 @@
 
 namespace snowflk::node {
 
-/// A copyable value.
 class Auditor {
  public:
   explicit Auditor(const Options& options) : comparison_(options) {}
-  /// Continues from the doubt that is stored.
+  /// Restores a suspected divergence that was persisted before the restart.
   void start(const Membership& membership) { comparison_.resume(membership.directories().doubt()); }
   [[nodiscard]] const Comparison& comparison() const { return comparison_; }
 
-  /// Asks, answers and concludes what is due.
+  /// Starts a round, sends this node's hash or publishes the results, whichever is due.
   void go_on(const Context& context, Membership& membership);
-  /// A member has started, so the next round comes soon.
+  /// Schedules the next round early. Called when a member has started.
   void hurry(Instant now) { comparison_.hurry(now); }
-  /// To be called after each entry that is applied.
+  /// Must be called after every applied entry.
   void on_applied(const Context& context) {
     comparison_.on_applied(context.replica, context.store, context.out());
   }
@@ -27,7 +26,8 @@ class Auditor {
   void on_reply(Instant now, NodeId from, const wire::CompareReply& reply) {
     comparison_.on_reply(now, from, reply);
   }
-  /// If the table outvotes this node, MemberDirectories::differs() is true afterwards.
+  /// Handles the hashes of a finished round. Sets `MemberDirectories::differs()` if this node has
+  /// diverged from the leader and a majority.
   void on_table(const Context& context, Membership& membership, NodeId from,
                 const wire::Compared& table);
   ReadResult on_read(const Context& context, const ReadDone& input) {

@@ -9,15 +9,15 @@
 namespace snowflk::node {
 namespace {
 
-// In longest election timeouts.
+// Delay before an early round, and timeout of a round, in maximum election timeouts.
 constexpr i64 kRoundSoon = 1;
-constexpr i64 kRoundLength = 4;  // counted again from the leader's own answer
-/// During a sweep, so many pauses make up one timeout.
+constexpr i64 kRoundLength = 4;  // restarts when the leader's own hash is ready
+/// Rounds per maximum election timeout while all keys are being swept.
 constexpr i64 kSweepRounds = 64;
-/// For each so many bytes of a hash, the pauses are that much longer again.
+/// Delays grow by their base length for every this many bytes hashed.
 constexpr u64 kBytesPerPause = 1U << 20;
 
-/// `hashes`: by member; 0: no answer.
+/// `hashes` is indexed by member position. 0 means that the member did not reply.
 bool has_majority(const raft::Configuration& members, std::span<const u64> hashes, u64 hash) {
   SNOWFLK_ASSERT(hashes.size() == members.ids().size());
   return hash != 0 && members.majority_at([&](std::size_t at) { return hashes[at] == hash; });
@@ -74,9 +74,9 @@ void Comparison::set_members(const raft::Configuration& members, LogIndex index)
   configured_ = index;
   round_ = {};
   awaited_ = silent_ = 0;
-  term_ = {};  // A leader soon begins the next round.
+  term_ = {};  // Makes a leader schedule an early round.
   due_at_ = kNever;
-  // A member that is gone does not differ any more.
+  // Removed members no longer count as diverged.
   std::erase_if(result_.differing, [&](NodeId member) { return !members.has(member); });
   if (result_.agreement == Agreement::outvoted && result_.differing.empty()) result_ = {};
 }
@@ -98,12 +98,13 @@ std::optional<wire::Compare> Comparison::lead(Instant now, Term term, LogIndex l
   if (round_ != LogIndex{} || now < due_at_) return std::nullopt;
   round_ = last_index;
   Slice slice = Slice::around(is_disputed() ? dispute_.position() : cursor_, keys, slice_keys_);
-  // A routine round skips what would stall all members. A sweep must cover every key.
+  // Routine rounds skip slices large enough to stall the members. A sweep must cover every key.
   while (!is_disputed() && suspects_ == 0 && slice.is_oversized(keys)) {
     slice = Slice::around(static_cast<u32>(slice.end()), keys, slice_keys_);
   }
   slice_ = slice.code;
-  // The entry may not be committed before a follower has got a snapshot, which a dispute holds up.
+  // The round needs a timeout: committing the entry may require sending a snapshot, which an
+  // unresolved divergence blocks.
   due_at_ = now + pause(kRoundLength);
   awaited_ = 0;
   hurried_ = false;
@@ -122,7 +123,7 @@ void Comparison::on_reply(Instant now, NodeId from, const wire::CompareReply& re
 std::optional<wire::Compared> Comparison::conclude(Instant now) {
   if (round_ == LogIndex{} || ((awaited_ & ~silent_) != 0 && now < due_at_)) return std::nullopt;
   if (task_.step == Step::hashing) {
-    due_at_ = kNever;  // until the leader's own answer
+    due_at_ = kNever;  // Wait for the leader's own hash.
     return std::nullopt;
   }
   silent_ = 0;
@@ -144,7 +145,8 @@ void Comparison::on_question(NodeId from, const wire::Compare& question) {
   task_ = {.step = Step::waiting, .asker = from, .index = question.index, .slice = question.slice};
 }
 
-/// Entries may overtake the question. The state after its entry is gone then.
+/// If later entries were applied before the request arrived, the requested state is gone and the
+/// node misses the round.
 void Comparison::begin_hash(const machine::Replica& replica, const bitcask::Store& store,
                             bitcask::Output out) {
   task_.step = replica.applied() == task_.index ? Step::hashing : Step::missed;
@@ -209,7 +211,7 @@ void Comparison::move_on(Slice slice, const ComparisonResult& found, u32 answere
     suspicion_.begin(slice);
     swept_ = suspects_;
   } else if (present != 0 && slice.has(suspicion_.position())) {
-    if ((swept_ & present) == 0) {  // Only other suspects answer now, so their sweep begins.
+    if ((swept_ & present) == 0) {  // Other suspects respond now: restart the sweep for them.
       suspicion_.begin(slice);
       swept_ = present;
     }
@@ -223,13 +225,13 @@ void Comparison::move_on(Slice slice, const ComparisonResult& found, u32 answere
 
 bool Comparison::follow_dispute(Slice slice, const ComparisonResult& found, bool confirmed) {
   if (!found.is_dispute()) {
-    if (std::ranges::binary_search(found.differing, self_)) return false;  // It is outvoted.
+    if (std::ranges::binary_search(found.differing, self_)) return false;  // Outvoted.
     if (confirmed && slice.has(dispute_.position())) dispute_.pass(slice);
     return is_disputed() && !dispute_.is_done();
   }
   disputed_in_ = slice.middle();
   dispute_.begin(slice);
-  // A majority has shown who differs. That a member misses a round does not take this back.
+  // Keep a majority's finding that the leader diverged, even if a member misses a later round.
   return result_.agreement == Agreement::leader_differs &&
          found.agreement == Agreement::no_majority &&
          found.differing.size() < members_.ids().size();

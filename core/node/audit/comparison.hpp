@@ -1,20 +1,25 @@
-// Members compare their states at equal indexes, so that replicas never differ in silence.
+// The replica consistency check: members compare state hashes at the same log index, so that
+// divergence never goes unnoticed.
 //
-// The leader names the last entry of its log. Each member hashes its state when it has applied that
-// entry (state_hash.hpp). The leader sends the table of all answers to all, and each reads it in
-// the same way. Nothing is written to the log.
+// In each round, the leader picks its last log index and a slice of the key space. Each member
+// hashes its state right after applying that entry (state_hash.hpp). The leader broadcasts the
+// table of all hashes, and every member evaluates it in the same way. Nothing is written to the
+// log.
 //
-// - If a majority agrees with the leader, members that differ are outvoted. They take no part until
-//   they are rebuilt from the leader's snapshot (rebuild.hpp).
-// - Any other difference is a dispute. All go on serving, but a leader whose state is in doubt
-//   sends no snapshot: it might overwrite the right state. The dispute stands until a majority has
-//   agreed with a leader on all keys, because any key may have caused a reply that differed.
-//   Answers that are missing never end it, and a node that is in doubt stays so after a restart,
-//   unless the operator trusts its state or removes all other members.
+// - If a majority agrees with the leader, members with a different hash are "outvoted". They go out
+//   of service until they are rebuilt from the leader's snapshot (rebuild.hpp).
+// - Any other mismatch is an unresolved divergence (a "dispute"). All members keep serving, but a
+//   leader whose own state is suspect sends no snapshots, because it might overwrite the correct
+//   state. The divergence is resolved only when a majority has agreed with a leader on all keys,
+//   since any key may have caused a differing reply. Missing replies never resolve it. A suspect
+//   node remains suspect across restarts, unless the operator marks its state as trusted or removes
+//   all other members.
 //
-// A round follows soon after an election or the start of a member, and then one at each interval.
-// After a difference the rounds sweep all keys with short pauses, beginning where it was found.
-// They do so again when a member that has differed answers again.
+// A round runs soon after an election or a member's start, and then periodically. After a mismatch,
+// rounds sweep the whole key space in quick succession, starting at the mismatch. They also do so
+// when a previously diverged member responds again.
+//
+// The check does not detect errors that are identical on all replicas, or say which key differs.
 #pragma once
 
 #include <optional>
@@ -30,17 +35,17 @@
 namespace snowflk::node {
 
 SNOWFLK_ENUM(Agreement,
-             all,             // no two answers differ
+             all,             // all reported hashes match
              outvoted,        // a majority agrees with the leader, and some members do not
              leader_differs,  // a majority agrees, but not with the leader
-             no_majority      // answers differ, and none has a majority
+             no_majority      // hashes differ, and no majority can be compared with the leader
 );
 
-/// What a table of hashes shows.
+/// The outcome of one round of the consistency check.
 struct ComparisonResult {
   LogIndex index{};
   Agreement agreement = Agreement::all;
-  /// The members that differ from the majority. Without a majority: all that have answered.
+  /// The members that differ from the majority or, if there is no majority, all that replied.
   std::vector<NodeId> differing{};
   [[nodiscard]] bool is_dispute() const {
     return agreement == Agreement::leader_differs || agreement == Agreement::no_majority;
@@ -48,11 +53,10 @@ struct ComparisonResult {
   SNOWFLK_STATE(index, agreement, differing);
 };
 
-/// A copyable value.
 class Comparison {
  public:
   explicit Comparison(const Options& options);
-  /// The members are those of the entry at `index` now. A round that is under way is dropped.
+  /// Switches to the configuration at `index` and abandons any round in flight.
   void set_members(const raft::Configuration& members, LogIndex index);
   [[nodiscard]] bool has_members(const raft::Configuration& members, LogIndex index) const {
     return index == configured_ && (index == LogIndex{} || members == members_);
@@ -60,78 +64,81 @@ class Comparison {
 
   // ---- The leader ---------------------------------------------------------------------------
 
-  /// To be called in each step. `term`: in which this node leads; 0: it does not. Returns the
-  /// question of a round that begins; the caller then names whom it asks, this node too.
+  /// Must be called in every step. `term` is the current term if this node is the leader, otherwise
+  /// 0. Returns the request if a round starts. The caller must then call `asks()` for each
+  /// recipient, including this node.
   std::optional<wire::Compare> lead(Instant now, Term term, LogIndex last_index,
                                     const bitcask::Keydir& keys);
   void asks(NodeId member) { awaited_ |= bit_of(member); }
   void on_reply(Instant now, NodeId from, const wire::CompareReply& reply);
-  /// The table of a round that has ended. Borrowed until the next call.
+  /// Returns the members' hashes if the round has finished. Valid until the next call.
   std::optional<wire::Compared> conclude(Instant now);
-  /// A member has started: the next round comes soon.
+  /// Schedules the next round early. Called when a member has started.
   void hurry(Instant now);
   [[nodiscard]] Instant deadline() const { return due_at_; }
 
   // ---- Each member --------------------------------------------------------------------------
 
   void on_question(NodeId from, const wire::Compare& question);
-  /// To be called after each question, and after each entry that is applied.
+  /// Must be called after every request and every applied entry.
   void on_applied(const machine::Replica& replica, const bitcask::Store& store,
                   bitcask::Output out) {
     if (task_.step == Step::waiting && replica.applied() >= task_.index) {
       begin_hash(replica, store, out);
     }
   }
-  /// False: the read belongs to another part.
+  /// Handles a completed disk read. Returns false if another component issued it.
   bool on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes,
                const bitcask::Store& store, bitcask::Output out) {
     return hash_.on_read(id, bytes, store, out);
   }
-  /// The answer for asker(), once.
+  /// Returns the reply for `asker()` when it is ready, exactly once.
   std::optional<wire::CompareReply> take_answer();
   [[nodiscard]] NodeId asker() const { return task_.asker; }
-  /// Reads the table of `leader`. Returns whether the result has changed in more than its index.
+  /// Evaluates the hashes sent by `leader`. Returns whether the result changed, ignoring its index.
   bool on_table(Instant now, NodeId leader, const wire::Compared& table);
 
-  /// Of the last table, or of the dispute that stands.
+  /// The result of the last round, or of the round that found a still unresolved divergence.
   [[nodiscard]] const ComparisonResult& result() const { return result_; }
   [[nodiscard]] bool is_disputed() const { return result_.is_dispute(); }
-  /// Whether a dispute stands in which no majority has agreed with this node.
+  /// Whether this node's state is suspect: a divergence is unresolved, and no majority has agreed
+  /// with this node.
   [[nodiscard]] bool is_in_doubt() const;
-  /// Slice::middle() of the slice in which that dispute was found; 0: there is no doubt.
+  /// If this node's state is suspect, `Slice::middle()` of the mismatching slice. Otherwise 0.
   [[nodiscard]] u32 doubt() const { return is_in_doubt() ? disputed_in_ : 0; }
-  /// Continues from what doubt() has returned before a restart.
+  /// Restores the suspicion that `doubt()` reported before a restart.
   void resume(u32 doubt);
-  /// To be called when no other member is left.
+  /// Clears an unresolved divergence. Called when no other member is left.
   void end_dispute() { result_ = {}; }
-  /// Whether this node could not read a value of the last slice that it has hashed.
+  /// Whether the last hash failed because a value was unreadable.
   [[nodiscard]] bool has_abstained() const { return hash_.result() == u64{0}; }
-  /// Whether the last table has outvoted this node.
+  /// Whether the last round found that this node differs from the leader and a majority.
   [[nodiscard]] bool is_outvoted() const;
-  /// The last entry after which this node has agreed with a majority; 0: none since its start.
+  /// The last index at which this node agreed with a majority, or 0 if it has not since startup.
   [[nodiscard]] LogIndex confirmed() const { return confirmed_; }
   [[nodiscard]] const StateHash& hash() const { return hash_; }
 
  private:
   enum class Step : u8 { idle, waiting, hashing, missed, answered };
-  /// The last question that this node has got.
+  /// The most recent hash request from a leader.
   struct Task {
     Step step = Step::idle;
     NodeId asker{};
     LogIndex index{};
     u64 slice = 0;
-    u64 hash = 0;  // as answered
+    u64 hash = 0;  // the hash sent in the reply
     SNOWFLK_STATE(step, asker, index, slice, hash);
   };
 
   void begin_hash(const machine::Replica& replica, const bitcask::Store& store,
                   bitcask::Output out);
   void move_on(Slice slice, const ComparisonResult& found, u32 answered);
-  /// Returns whether the dispute stands as it was, whatever was `found` in `slice`.
+  /// Tracks an unresolved divergence. Returns true if the previous result must be kept instead of
+  /// `found`, the result for `slice`.
   bool follow_dispute(Slice slice, const ComparisonResult& found, bool confirmed);
   [[nodiscard]] std::size_t place_of(NodeId member) const { return members_.position(member); }
   [[nodiscard]] u32 bit_of(NodeId member) const { return 1U << place_of(member); }
-  /// So many of the longest election timeouts, and more if a hash takes much work.
+  /// Returns `timeouts` maximum election timeouts, scaled up if the last hash was expensive.
   [[nodiscard]] Duration pause(i64 timeouts) const;
 
   raft::Configuration members_;
@@ -139,25 +146,25 @@ class Comparison {
   NodeId self_;
   Duration timeout_;
   u64 slice_keys_;
-  i64 interval_;  // between two rounds, in longest election timeouts
+  i64 interval_;  // between rounds, in maximum election timeouts
 
-  Term term_;                // in which this node leads
-  Instant due_at_ = kNever;  // when the next round begins, or the present one ends
-  LogIndex round_;           // the entry of the present round; 0: there is none
-  u64 slice_ = 0;            // of the present round
-  u32 awaited_ = 0;          // members, as bits
-  u32 silent_ = 0;           // the members for which this round of a sweep does not wait
-  bool hurried_ = false;     // during the present round
+  Term term_;                // current term if this node is the leader, otherwise 0
+  Instant due_at_ = kNever;  // start of the next round, or timeout of the current one
+  LogIndex round_;           // log index of the current round, or 0 if there is none
+  u64 slice_ = 0;            // `Slice::code` of the current round
+  u32 awaited_ = 0;          // bit mask of members that have not replied yet
+  u32 silent_ = 0;           // bit mask of unresponsive members that a sweep does not wait for
+  bool hurried_ = false;     // an early round was requested during the current one
   std::vector<std::byte> table_;
 
   Task task_;
   StateHash hash_;
-  u64 cursor_ = 0;    // the position of the next round, unless a dispute stands
-  u32 suspects_ = 0;  // the members that have differed, and have not agreed on all keys since
-  u32 swept_ = 0;     // the suspects that have answered in each round of their sweep
+  u64 cursor_ = 0;    // where the next round hashes, unless a divergence is unresolved
+  u32 suspects_ = 0;  // bit mask of members that diverged and have not matched on all keys since
+  u32 swept_ = 0;     // the suspects that have replied in every round of the current sweep
   Sweep suspicion_;
-  u32 disputed_in_ = 0;  // see doubt()
-  Sweep dispute_;        // through the keys on which no majority has agreed since
+  u32 disputed_in_ = 0;  // `Slice::middle()` of the slice with the unresolved divergence
+  Sweep dispute_;        // the keys that a majority must still confirm to resolve it
   ComparisonResult result_;
   LogIndex confirmed_;
   SNOWFLK_STATE(members_, configured_, self_, timeout_, SNOWFLK_NOT_STATE(slice_keys_, interval_),

@@ -12,7 +12,7 @@ namespace {
 constexpr unsigned kPositionBits = bitcask::kCoarseBits;
 constexpr u64 kSliceKeyBytesMax = 32U << 20;
 constexpr u64 kSliceKeysMax = 65536;
-constexpr u64 kCrowdedSlice = 8;  // times the wanted number of keys
+constexpr u64 kCrowdedSlice = 8;  // narrow a slice that exceeds its target size by this factor
 
 }  // namespace
 
@@ -82,7 +82,7 @@ void StateHash::begin(const machine::Replica& replica, Slice slice, const bitcas
   reader_ = {};
   records.keydir().for_each_in_range(slice.range(), [&](Bytes key, u64) {
     const bitcask::Found found = records.find(key);
-    if (found.where == bitcask::Found::Where::absent) return;  // Others may have reaped it.
+    if (found.where == bitcask::Found::Where::absent) return;  // Expired; peers may have erased it.
     const WallTime deadline = records.deadlines().of(key);
     if (deadline != bitcask::kNoDeadline) sum_ += hash64(key, static_cast<u64>(deadline.value));
     if (found.where == bitcask::Found::Where::memory) return add(key, found.value);
@@ -111,7 +111,8 @@ void StateHash::read_next(const bitcask::Store& store, bitcask::Output out) {
   reader_.begin(bitcask::data_file(place.segment), place.offset, place.length, out);
 }
 
-/// Damage is left to the scrub, which looks only while the cluster can do without this node.
+/// Corruption is not reported here, because that would take the node out of service. The scrubber
+/// finds it at a time when the cluster can spare this node.
 bool StateHash::on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes,
                         const bitcask::Store& store, bitcask::Output out) {
   if (!reader_.on_read(id, bytes, out)) return false;

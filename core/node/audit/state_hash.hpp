@@ -1,8 +1,9 @@
-// A hash of a replica's state after one entry, for a comparison with other members.
+// Hashes a replica's state at one log index, for the consistency check (comparison.hpp).
 //
-// It covers the digest of recent replies and computed values, the state of a user's type, the
-// number of keys, and the keys and values of one slice. So the work does not grow with the store,
-// and successive slices cover all of it. The values are read one at a time, while the node goes on.
+// The hash covers the digest of recent replies and derived values, the state of a user-defined
+// type, the key count, and the keys and values in one slice of the key space. The cost is therefore
+// independent of the store's size, and successive slices cover the whole store. Values are read
+// from disk one at a time while the node keeps running.
 #pragma once
 
 #include <optional>
@@ -15,15 +16,15 @@
 
 namespace snowflk::node {
 
-/// The keys whose hashes begin alike. A position is the first 32 bits of a hash. A slice means the
-/// same keys at each size of the store.
+/// The keys whose hashes share a prefix. A "position" is the top 32 bits of a key's hash. A slice
+/// denotes the same keys regardless of the store's size.
 struct Slice {
-  /// In frames: a position in the upper half, and in the lowest 6 bits how many of its bits count.
+  /// Wire encoding: a position in the upper 32 bits, and the prefix length in the lowest 6 bits.
   u64 code = 0;
 
-  /// The slice around `position` that has about `wanted` of so many keys.
+  /// Returns the slice containing `position` that holds about `wanted` out of `keys` keys.
   static Slice around(u64 position, u64 keys, u64 wanted = kShippedBounds.slice_keys);
-  /// The same, but narrower if chosen keys crowd that slice.
+  /// As above, but narrows the slice if adversarially chosen keys make it too large.
   static Slice around(u64 position, const bitcask::Keydir& keys, u64 wanted);
   /// The inverse of middle().
   static Slice with_middle(u32 middle);
@@ -33,19 +34,19 @@ struct Slice {
   [[nodiscard]] bitcask::KeyRange range() const;
   /// Whether hashing it would stall a node. Only colliding keys make a slice of around() so large.
   [[nodiscard]] bool is_oversized(const bitcask::Keydir& keys) const;
-  /// This position tells where the slice is, and how large. It is never 0.
+  /// The slice's midpoint, which encodes both its start and its size. Never 0.
   [[nodiscard]] u32 middle() const;
   [[nodiscard]] bool has(u64 position) const { return begin() <= position && position < end(); }
 };
 
-/// Goes once through all positions, slice by slice. It wraps around at the last one.
+/// One pass over the whole key space, slice by slice, wrapping around at the end.
 class Sweep {
  public:
-  /// Begins anew, with the keys of `slice`.
+  /// Restarts the pass at `slice`.
   void begin(Slice slice);
-  /// The first position that has not been passed.
+  /// The next position to check.
   [[nodiscard]] u32 position() const { return position_; }
-  /// Moves behind `slice`. REQUIRES: it has position().
+  /// Advances past `slice`. REQUIRES: `slice` contains position().
   void pass(Slice slice);
   [[nodiscard]] bool is_done() const { return left_ == 0; }
 
@@ -55,21 +56,20 @@ class Sweep {
   SNOWFLK_STATE(position_, left_);
 };
 
-/// A copyable value.
 class StateHash {
  public:
-  /// Begins with the state as it is now. Gives up an earlier hash.
+  /// Starts hashing the current state, abandoning any hash in progress.
   void begin(const machine::Replica& replica, Slice slice, const bitcask::Store& store,
              bitcask::Output out);
-  /// False: the read belongs to another part.
+  /// Handles a completed disk read. Returns false if another component issued it.
   bool on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes,
                const bitcask::Store& store, bitcask::Output out);
 
-  /// Nothing while values are read. 0: one of them could not be read.
+  /// Returns the hash, nullopt while reads are pending, or 0 if a value was unreadable.
   [[nodiscard]] std::optional<u64> result() const;
-  /// How many bytes the hash has taken in.
+  /// Number of bytes hashed.
   [[nodiscard]] u64 bytes() const { return bytes_; }
-  /// How many reads of the disk have begun, for all hashes together.
+  /// Total number of disk reads issued, over all hashes.
   [[nodiscard]] u64 reads() const { return reads_; }
 
  private:

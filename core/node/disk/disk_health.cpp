@@ -8,7 +8,7 @@
 namespace snowflk::node {
 namespace {
 
-/// A log with room for fewer bytes of payload counts as full.
+/// The log counts as full if it cannot take this many payload bytes.
 constexpr u64 kLeastRoom = 4096;
 
 bool can_take(const Context& context, u64 bytes) {
@@ -28,14 +28,17 @@ void DiskHealth::open(const Context& context, std::span<const bitcask::FoundFile
 /// segments are much smaller.
 void DiskHealth::size_segments(const Context& context) const {
   if (!context.options.reserves) return;
+  constexpr u64 kSmallSegmentsPerReserve = 16;
   const u64 reserved = reserve_.bytes();
   if (reserved == 0) {
     return context.store.set_sizes(
         {.most = 4 * bitcask::kSegmentBytesMin, .least = bitcask::kSegmentBytesMin});
   }
   const u64 small =
-      std::max(bitcask::align_up(reserved / 16, bitcask::kBlockBytes), bitcask::kSegmentBytesMin);
+      std::max(bitcask::align_up(reserved / kSmallSegmentsPerReserve, bitcask::kBlockBytes),
+               bitcask::kSegmentBytesMin);
   // Only a snapshot frees space, and it holds the machine's state and the replies of all sessions.
+  // Leave headroom for that plus a margin, between an eighth and a half of the reserve.
   const u64 state = context.replica.sessions().bytes() + context.replica.machine().saved_bytes();
   const u64 headroom = std::clamp(state + reserved / 16, reserved / 8, reserved / 2);
   context.store.set_sizes({.most = is_full() ? small : reserved,
@@ -46,8 +49,8 @@ void DiskHealth::size_segments(const Context& context) const {
 
 void DiskHealth::on_done(const Context& context, u64 up_to) {
   reserve_.on_done(up_to, context.out());
-  // Recovery has accepted the directory. The store needs more round trips through this lane than
-  // the reserve does, so the node knows whether its disk is full before it runs.
+  // Recovery has accepted the directory, so verify the reserve now. That takes fewer background
+  // operations than opening the store, so the node knows whether its disk is full before it runs.
   if (reserve_.is_unverified() && context.store.state() == bitcask::StoreState::opening) {
     take_reserve_back(context);
   }
@@ -86,18 +89,19 @@ void DiskHealth::announce_room(const Context& context) {
   for (const NodeId peer : context.members.ids()) context.send(peer, wire::Room{is_full()});
 }
 
-/// A node whose disk is full or stalled does not lead, and starts no election: another node can
-/// serve. As leader it could neither apply entries and answer its clients, nor read the entries
-/// that a follower lacks. And its heartbeats would keep the others from electing a new leader.
+/// A node with a full or stalled disk neither leads nor campaigns. As leader it could not apply
+/// entries, answer clients or read entries for lagging followers, yet its heartbeats would prevent
+/// the election of a healthy node.
 std::optional<raft::StepDownReason> DiskHealth::watch_progress(const Context& context) {
   SNOWFLK_ASSERT(context.phase == Phase::running);
   const u64 durable = context.store.durable_ticket();
-  // A request that waits for room waits for the disk too, even if the log is durable.
+  // An append that waits for space counts as pending disk work, even if the log is durable.
   const bool owes = durable < context.store.ticket() || refused_room_ > 0;
   write_watch_.look(context.now, owes, durable);
   read_watch_.look(context.now, reads_ended_ < reads_begun_, reads_ended_);
   const bool full = out_of_space(context);
-  // The wait outlasts the request, which may give up sooner than a stall is noticed.
+  // Keep tracking the rejected append after its request is gone: the request may time out before
+  // the stall is detected.
   if (!full && refused_room_ != 0 && can_take(context, refused_room_)) refused_room_ = 0;
   if (!context.leads() || context.is_only_voter() || !is_unfit(context)) return std::nullopt;
   return full ? raft::StepDownReason::disk_full : raft::StepDownReason::disk_stalled;
@@ -105,8 +109,8 @@ std::optional<raft::StepDownReason> DiskHealth::watch_progress(const Context& co
 
 // ---- Elections ---------------------------------------------------------------------------------
 
-/// Followers replace a leader that is silent for one election timeout (section 5.2). A disk may be
-/// silent for two, because disks are slower than networks.
+/// A disk counts as stalled after two election timeouts without progress. Followers allow a leader
+/// only one (§5.2), but disks are slower than networks.
 bool DiskHealth::is_unfit(const Context& context) const {
   const Duration timeout = context.options.election_timeout_max * 2;
   const bool writes_stall = write_watch_.has_waited(context.now, timeout);
@@ -114,14 +118,16 @@ bool DiskHealth::is_unfit(const Context& context) const {
   return out_of_space(context) || writes_stall || reads_stall;
 }
 
-/// A full node lets the others campaign first, but not for ever: they may be unable to win.
+/// A node with a full disk lets others campaign first. It still campaigns on every third timeout,
+/// because they may be unable to win.
 bool DiskHealth::yields_election(const Context& context) {
   SNOWFLK_ASSERT(!context.leads());
   constexpr u32 kTurn = 3;
   return full_ && majority_has_room(context) && ++full_->timeouts % kTurn != 0;
 }
 
-/// Equal disks get full at almost the same time. So a leader first waits for what the others say.
+/// Disks of equal size fill up at almost the same time, so a leader waits two heartbeats for its
+/// followers' reports before it acts.
 bool DiskHealth::is_newly_full(const Context& context) const {
   return is_full() &&
          (!full_ || context.now < full_->since + context.options.heartbeat_interval * 2);
@@ -153,8 +159,8 @@ bool DiskHealth::majority_has_room(const Context& context) const {
   });
 }
 
-/// The next leader commits nothing before a majority has its whole log, even on full disks. So the
-/// uncommitted entries must fit into a reserve. At worst, each of them takes a block more.
+/// A new leader cannot commit until a majority stores its whole log, even on full disks. The
+/// uncommitted entries must therefore fit in the reserve, with up to one block of padding each.
 bool DiskHealth::strains_reserve(const Context& context) const {
   SNOWFLK_ASSERT(context.leads());
   if (reserve_.bytes() == 0 || context.is_only_voter()) return false;
@@ -166,7 +172,7 @@ bool DiskHealth::strains_reserve(const Context& context) const {
 
 bool DiskHealth::has_room(const Context& context, u64 bytes) {
   const bool has = can_take(context, bytes);
-  if (!has) refused_room_ = std::max({refused_room_, bytes, u64{1}});  // A tick has no bytes.
+  if (!has) refused_room_ = std::max({refused_room_, bytes, u64{1}});  // No-ops have size 0.
   return has;
 }
 
@@ -179,8 +185,8 @@ bool DiskHealth::takes_entries(const Context& context, u32 count, u64 bytes) {
   return true;
 }
 
-/// While the others go on with all writes, a full follower spends a quarter of its reserve to keep
-/// up. The rest is for its merges.
+/// While a majority still accepts all writes, a follower with a full disk uses up to a quarter of
+/// its reserve to keep up. The rest is saved for merges.
 bool DiskHealth::has_spent_its_share(const Context& context) const {
   return full_ && majority_has_room(context) && full_->spent >= reserve_.bytes() / 4;
 }

@@ -1,7 +1,9 @@
-// Which writes go on, and which node leads, when disks are full or stalled.
+// Policy for full and stalled disks: which writes are accepted, and whether the node may lead.
 //
-// The reserve (bitcask/io/reserve.hpp) is for getting out of a full disk: for deletions, elections,
-// snapshots and merges. Other writes are refused, and reads go on.
+// When the disk fills up, the node releases a preallocated reserve file (bitcask/io/reserve.hpp).
+// That space is only for operations that lead to recovery: deletions, elections, snapshots and
+// merges. Other writes are rejected, and reads continue. A leader with a full or stalled disk steps
+// down, so that one bad disk does not stop the cluster.
 #pragma once
 
 #include <optional>
@@ -12,22 +14,21 @@
 
 namespace snowflk::node {
 
-/// What other owners are told about the disk.
+/// Free space status, as seen by other components.
 struct DiskRoom {
-  bool is_full = false;   // It has no room but that of the reserve.
-  bool is_short = false;  // It is full, or would soon be with what is kept for followers.
+  bool is_full = false;   // only the released reserve is left
+  bool is_short = false;  // full, or nearly full given the files retained for followers
   u64 reserve_bytes = 0;
 };
 
-/// A copyable value.
 class DiskHealth {
  public:
   void open(const Context& context, std::span<const bitcask::FoundFile> files);
-  /// Tells the store how large its segments may be.
+  /// Sets the store's segment size limits.
   void size_segments(const Context& context) const;
 
   [[nodiscard]] bool is_full() const { return reserve_.is_released(); }
-  /// For reports. During startup, is_full() also holds if the disk merely may be full.
+  /// For status reports. Unlike is_full(), false during startup until the free space is verified.
   [[nodiscard]] bool is_known_full() const { return is_full() && !reserve_.is_unverified(); }
   [[nodiscard]] DiskRoom room() const {
     return {.is_full = is_full(),
@@ -35,29 +36,29 @@ class DiskHealth {
             .reserve_bytes = reserve_.bytes()};
   }
 
-  // ---- The disk's answers --------------------------------------------------------------------
+  // ---- Disk completions ----------------------------------------------------------------------
 
-  /// The background lane is done up to `up_to`.
+  /// Handles the completion of background disk operations up to sequence number `up_to`.
   void on_done(const Context& context, u64 up_to);
-  /// Whether the refused operation of the background lane was for the reserve.
+  /// Handles a failed background operation. Returns true if it was on the reserve file.
   bool on_refused(u64 sequence) { return reserve_.on_refused(sequence); }
-  /// The disk has refused another file, so the reserve is released.
+  /// Releases the reserve after another file has run out of space.
   void on_no_space(const Context& context);
   void reads_begun(u64 count) { reads_begun_ += count; }
   void read_ended() { reads_ended_ += 1; }
 
   // ---- In each step --------------------------------------------------------------------------
 
-  /// Takes the reserve back, unless it is `in_use`, and tells the peers of the room. Returns
-  /// whether a merge may make room now.
+  /// Tries to reallocate the reserve unless it is `in_use`, and tells peers whether the disk is
+  /// full. Returns true if the caller should start a merge to free space.
   [[nodiscard]] bool watch_room(const Context& context, bool in_use);
-  /// Only takes the reserve back. For a node that is not in the running phase.
+  /// Tries to reallocate the reserve. Used outside the running phase.
   void take_reserve_back(const Context& context) { reserve_.go_on(context.now, context.out()); }
-  /// While the node `keeps_files` for followers, it probes how much room is left.
+  /// Probes the remaining free space while the node retains files for followers.
   void look_ahead(const Context& context, bool keeps_files, u64 file_bytes) {
     reserve_.look_ahead(context.now, keeps_files, file_bytes, context.out());
   }
-  /// Notes the disk's progress. Returns why this node must stop leading; nothing if it need not.
+  /// Tracks disk progress. Returns a reason if the leader must step down.
   [[nodiscard]] std::optional<raft::StepDownReason> watch_progress(const Context& context);
   [[nodiscard]] Instant deadline(bool reserve_in_use) const {
     return std::min(reserve_in_use ? kNever : reserve_.deadline(), full_ ? full_->tell_at : kNever);
@@ -67,31 +68,32 @@ class DiskHealth {
 
   /// Whether the disk is out of space or stalled.
   [[nodiscard]] bool is_unfit(const Context& context) const;
-  /// Whether the node skips this election timeout, so that a node with room can win.
+  /// Whether to skip this election timeout so that a node with free space can win.
   bool yields_election(const Context& context);
-  /// Whether this node leads, is full, and a majority with room could do without it.
+  /// Whether this leader should transfer leadership: its disk is full, and a majority has free
+  /// space.
   [[nodiscard]] bool gives_way(const Context& context) const {
     return full_ && can_give_way(context);
   }
 
   // ---- Writes --------------------------------------------------------------------------------
 
-  /// Whether the disk has no room for the largest append that was lately refused.
+  /// Whether there is no space for the largest recently rejected append.
   [[nodiscard]] bool out_of_space(const Context& context) const;
   [[nodiscard]] bool majority_has_room(const Context& context) const;
-  /// Whether a full leader may soon have a successor with room.
+  /// Whether a leader with a full disk may soon be replaced by one with free space.
   [[nodiscard]] bool expects_other_leader(const Context& context) const {
     return is_newly_full(context) || can_give_way(context);
   }
   /// Whether a leader must wait for commits before it appends more.
   [[nodiscard]] bool strains_reserve(const Context& context) const;
-  /// Whether a leader can append so many bytes now.
+  /// Whether a leader can append `bytes` bytes now. If not, remembers the size.
   bool has_room(const Context& context, u64 bytes);
-  /// Whether the log has refused an append, and has had no room for it since.
+  /// Whether a rejected append is still waiting for space in the log.
   [[nodiscard]] bool awaits_room() const { return refused_room_ != 0; }
-  /// Whether a follower takes `count` entries of so many bytes.
+  /// Whether a follower can accept `count` entries totalling `bytes` bytes.
   bool takes_entries(const Context& context, u32 count, u64 bytes);
-  /// Whether a full follower takes no more entries.
+  /// Whether a follower with a full disk has used up its reserve quota for new entries.
   [[nodiscard]] bool has_spent_its_share(const Context& context) const;
 
   void check_invariants(const Context& context) const {
@@ -102,10 +104,10 @@ class DiskHealth {
  private:
   struct Full {
     Instant since{};
-    Instant tell_at{};     // when the peers hear of it again
-    LogIndex merged_at{};  // the last entry applied when the node last tried to make room
-    u64 spent = 0;         // bytes of the reserve
-    u32 timeouts = 0;      // of elections
+    Instant tell_at{};     // when to notify peers again
+    LogIndex merged_at{};  // applied index at the last attempt to free space
+    u64 spent = 0;         // reserve bytes consumed by new entries
+    u32 timeouts = 0;      // election timeouts since the disk filled up
     SNOWFLK_STATE(since, tell_at, merged_at, spent, timeouts);
   };
 
@@ -115,8 +117,8 @@ class DiskHealth {
 
   bitcask::Reserve reserve_;
   std::optional<Full> full_;
-  u64 refused_room_ = 0;   // bytes of the largest append refused since the disk last had room
-  DiskWatch write_watch_;  // for changes that are not durable
+  u64 refused_room_ = 0;   // size of the largest append that is waiting for space
+  DiskWatch write_watch_;  // detects stalled writes and syncs
   DiskWatch read_watch_;
   u64 reads_begun_ = 0;
   u64 reads_ended_ = 0;

@@ -1,6 +1,6 @@
-// Measures for how long a disk with work to do has finished none of it.
+// Detects a stalled disk by measuring how long pending work has made no progress.
 //
-// Writes and reads have a watch each: a cache may answer reads while no write reaches the platter.
+// Reads and writes are tracked separately, because a cache may serve reads while writes hang.
 #pragma once
 
 #include "core/base/state.hpp"
@@ -10,7 +10,7 @@ namespace snowflk::node {
 
 class DiskWatch {
  public:
-  /// `owes`: the disk has unfinished work. `ended`: a number that changes when it finishes some.
+  /// `owes` is true if the disk has pending work. `ended` is a counter that changes on progress.
   void look(Instant now, bool owes, u64 ended) {
     if (!owes) {
       since_ = kNever;

@@ -1,4 +1,4 @@
-// Which configuration holds, which one an operator wants, and who can lead next.
+// Tracks the current configuration, plans membership changes and picks leadership transfer targets.
 #include <algorithm>
 
 #include "core/base/assert.hpp"
@@ -10,14 +10,14 @@ namespace {
 using machine::MemberChange;
 using machine::MemberVerb;
 
-/// The configuration that is being planned. A change that is made already is no error, so that an
-/// operator can repeat a command whose outcome is unknown.
+/// Builds the target configuration of a membership change. Changes are idempotent, so an operator
+/// can retry a command whose outcome is unknown.
 class Plan {
  public:
   Plan(const raft::Configuration& from, const DirectoryTable& table)
       : members_(from.members()), highest_(from.highest()), table_(table) {}
 
-  /// Returns the error, if there is one.
+  /// Applies `change`. Returns an error message if it is invalid.
   std::optional<std::string> take(const MemberChange& change) {
     const std::string name = text_of(std::vector{change.member});
     const auto found = std::ranges::find(members_, change.member, &raft::Member::id);
@@ -41,13 +41,13 @@ class Plan {
   }
 
  private:
-  /// An address is one word of a line.
+  /// Addresses must be printable ASCII without spaces, because they appear in space-separated text.
   static bool is_plain(Bytes address) {
     return address.size() <= raft::kAddressBytesMax &&
            std::ranges::all_of(as_text(address), [](char c) { return c > ' ' && c <= '~'; });
   }
 
-  /// A number is never used twice: a removed node may still be running.
+  /// Node ids are never reused, because a removed node may still be running.
   std::optional<std::string> add(const MemberChange& change) {
     if (change.directory == 0) return "ERR a newcomer needs a directory";
     if (change.member <= highest_) {
@@ -97,7 +97,7 @@ void Membership::on_applied(const Context& context, LogIndex index, Term term) {
 
 std::vector<NodeId> Membership::others() const {
   std::vector<NodeId> others;
-  if (directories_.is_removed()) return others;  // It asks nobody for a repair.
+  if (directories_.is_removed()) return others;  // A removed node requests no repairs.
   for (const bitcask::KnownDirectory& row : directories_.table().rows) others.push_back(row.member);
   if (configured_ > directories_.as_of()) others = members_.ids();
   std::erase(others, self_);
@@ -123,7 +123,7 @@ bool Membership::is_gone(const Context& context, NodeId member) {
          silence > context.options.heartbeat_interval * kSilentHeartbeats;
 }
 
-/// Voters of earlier versions would ignore the request for their votes.
+/// A majority must support leadership transfer: older versions ignore `TransferVote`.
 bool Membership::can_take_over(const Context& context, NodeId member) const {
   const auto knows_transfers = [&](NodeId it) { return versions_.of(it) >= raft::kWholeRaftSince; };
   return knows_transfers(self_) && knows_transfers(member) &&

@@ -1,4 +1,5 @@
-// The members with their directories, and what a peer says of them (member_directories.hpp).
+// The mapping from members to data directory ids, and its announcement to peers (see
+// member_directories.hpp).
 #pragma once
 
 #include <optional>
@@ -10,29 +11,30 @@
 
 namespace snowflk::node {
 
-/// The members and their directories after one committed entry.
+/// The directory id of each member, as of one committed entry.
 struct DirectoryTable {
-  LogIndex as_of{};   // the last entry that has replaced or changed members
-  Term as_of_term{};  // of that entry; 0: the members have never changed
-  std::vector<bitcask::KnownDirectory> rows{};  // ascending
+  LogIndex as_of{};   // index of the last membership change or directory replacement
+  Term as_of_term{};  // that entry's term, or 0 if the membership has never changed
+  std::vector<bitcask::KnownDirectory> rows{};  // sorted by node id
 
-  /// The table of `founders` that have never changed. `ids`: a u64 for each. Nothing if their
-  /// numbers differ.
+  /// Builds the table for a cluster that still has its initial members. `ids` holds one u64 per
+  /// member. Returns nullopt if its size does not match.
   static std::optional<DirectoryTable> of(LogIndex as_of, const std::vector<NodeId>& founders,
                                           Bytes ids);
-  /// Replaces `ids` by that form.
+  /// Overwrites `ids` with one u64 per member.
   void encode_ids(std::vector<std::byte>& ids) const;
 
   [[nodiscard]] bool has_changed() const { return as_of_term != Term{}; }
-  /// Null: `member` is none.
+  /// Returns null if `member` is not listed.
   [[nodiscard]] const bitcask::KnownDirectory* find(NodeId member) const;
-  /// 0: not known.
+  /// Returns the directory id of `member`, or 0 if unknown.
   [[nodiscard]] u64 id_of(NodeId member) const;
   SNOWFLK_STATE(as_of, as_of_term, rows);
   friend bool operator==(const DirectoryTable&, const DirectoryTable&) = default;
 };
 
-/// What a node has said on the present connection, in either kind of frame.
+/// A peer's announcement of directory ids on the current connection, decoded from
+/// `wire::Directories` or the older `wire::Introduction`.
 struct Introduced {
   NodeId from{};
   Term term{};
@@ -44,7 +46,7 @@ struct Introduced {
   DirectoryTable table{};
   SNOWFLK_STATE(from, term, own, begun, early, damaged, restored, table);
 
-  /// Nothing if the frame makes no sense.
+  /// Returns nullopt if the message is malformed.
   static std::optional<Introduced> of(NodeId from, const wire::Directories& said);
   static std::optional<Introduced> of(NodeId from, const wire::Introduction& said,
                                       const std::vector<NodeId>& founders);

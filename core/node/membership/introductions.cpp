@@ -1,4 +1,4 @@
-// The members tell each other which directories they know.
+// The handshake ("introduction") in which members exchange their data directory ids.
 #include "core/node/api/part_options.hpp"
 #include "core/node/membership/membership.hpp"
 
@@ -22,20 +22,20 @@ void Membership::open(const Options& options, const Booted& input) {
   if (options.trusts_state) directories_.set_doubt(0);
 }
 
-/// The introduction is repeated: a peer may have received it before it knew of this connection.
+/// The handshake is resent periodically: a peer forgets one that arrives before its `PeerUp`.
 void Membership::wait_for_cluster(const Context& context) {
   SNOWFLK_ASSERT(context.phase == Phase::waiting);
   introduce_at_ = context.now + context.options.election_timeout_max;
   introduce_to_all(context);
 }
 
-/// Tells `to` which directories this node knows. If there is no stream, it is told when there is.
+/// Sends the known directory ids to `to`. Without a stream, they are sent when one is established.
 void Membership::introduce(const Context& context, NodeId to) {
   const bool damaged = context.phase == Phase::refusing;
   if (context.phase != Phase::running && context.phase != Phase::waiting && !damaged) return;
   if (!knows_ids(context.options) || !directories_.has_stored_id()) return;
   if (context.phase == Phase::waiting && directories_.begun()) {
-    return;  // It has no term to tell yet.
+    return;  // Raft has not started, so there is no term to report yet.
   }
   const Term term = context.raft ? context.term() : Term{};
   const bool asks = directories_.shown_by(to) == 0;
@@ -46,7 +46,7 @@ void Membership::introduce(const Context& context, NodeId to) {
     context.send(to, said);
     if (!asks && versions_.of(to) >= wire::Directories::kSince) return;
   }
-  // An earlier version would take the term of a damaged node for the current one.
+  // Older versions would mistake a corrupt node's term for the current term.
   if (damaged) return;
   if (const auto said = directories_.introduction(term, introduction_)) context.send(to, *said);
 }
@@ -65,7 +65,7 @@ void Membership::on_peer_up(const Context& context, NodeId peer) {
   type_versions_.introduce(context, peer);
 }
 
-/// Any node may connect, so nothing is kept of one that is no member.
+/// Any node may connect, so drop all state about non-members to bound memory.
 void Membership::on_peer_down(NodeId peer) {
   type_versions_.forget(peer);
   if (members_.has(peer) || directories_.table().find(peer) != nullptr) return;
@@ -105,15 +105,16 @@ bool Membership::on_introduction(const Context& context, const Introduced& said,
   if (!directories_.refused_by().nobody() && refused_by.nobody()) {
     context.emit(NotKnown{.by = directories_.refused_by()});
   }
-  // A member that has missed a replacement may have been starting when this node introduced itself.
+  // Resend to a member that has missed a directory replacement. It may still have been booting when
+  // the first handshake arrived.
   const bool is_behind =
       newly_refused || (said.begun && said.table.as_of < directories_.stored_as_of());
   if (answers || (is_behind && audits(context.options))) introduce(context, from);
   return true;
 }
 
-/// The introduction may have come while this node was starting. Forwarded commands count nowhere,
-/// so they need not wait.
+/// The peer's handshake may have been dropped while this node was booting. Forwarded commands do
+/// not affect any quorum, so they are accepted without one.
 bool Membership::awaits_introduction(const Context& context, const wire::Frame& frame) {
   if (!context.options.introduces || directories_.shown_by(frame.from) != 0) return false;
   if (std::min(frame.minor, context.options.version) < wire::Directories::kSince) return false;
@@ -129,7 +130,8 @@ bool Membership::awaits_introduction(const Context& context, const wire::Frame& 
   return true;
 }
 
-/// A refusal that suggests lost entries may just be a delayed one. Only the follower can tell.
+/// A rejection that suggests lost entries may just be a delayed message. Only the follower can
+/// tell.
 void Membership::doubt_refusal(const Context& context, NodeId from,
                                const raft::AppendEntriesReply& reply) const {
   const Term term = context.term();
@@ -143,7 +145,8 @@ void Membership::doubt_refusal(const Context& context, NodeId from,
                    .term = term, .index = match, .entry_term = context.raft->log().term_at(match)});
 }
 
-/// Only the leader of a later term can have removed the entry. So the message may be of any age.
+/// Only a leader of a later term could have truncated the acknowledged entry, so this check is
+/// valid however long the message was delayed.
 bool Membership::is_older_copy(const Context& context, const wire::Acknowledged& said) {
   if (said.term < context.term()) return false;
   return !context.has_entry(said.index, said.entry_term);

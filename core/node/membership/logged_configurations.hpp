@@ -1,4 +1,4 @@
-// Reads the configurations that the log holds after the snapshot. Raft needs them at its start.
+// Loads the configuration entries that follow the snapshot. Raft needs them at startup.
 #pragma once
 
 #include <vector>
@@ -8,18 +8,17 @@
 
 namespace snowflk::node {
 
-/// A copyable value.
 class LoggedConfigurations {
  public:
-  /// Reads the next one, if no read is under way. Returns whether all are there. REQUIRES: the
-  /// store is ready, and has not forgotten what it recovered.
+  /// Starts the next read unless one is in flight. Returns true once all configurations are loaded.
+  /// REQUIRES: the store is ready and still holds its recovery result.
   bool go_on(const Context& context);
   ReadResult on_read(const Context& context, const ReadDone& input);
-  /// Ascending.
+  /// The loaded configurations, in log order.
   [[nodiscard]] const std::vector<raft::Configured>& found() const { return found_; }
 
  private:
-  LogIndex looked_at_;  // the last entry that was read, is being read, or is no configuration
+  LogIndex looked_at_;  // index of the last entry scanned, which may still be being read
   std::optional<bitcask::DiskReadId> read_;
   bitcask::ReadRetries tries_;
   std::vector<raft::Configured> found_;

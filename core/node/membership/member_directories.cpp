@@ -19,7 +19,7 @@ bool MemberDirectories::is_founder(NodeId node) const {
   return std::ranges::binary_search(founders_, node);
 }
 
-/// No effect if `member` is none.
+/// No effect if `member` is not in the table.
 void MemberDirectories::set_id(NodeId member, u64 id) {
   const auto row = std::ranges::find(wanted_.table.rows, member, &KnownDirectory::member);
   if (row != wanted_.table.rows.end()) *row = {.member = member, .id = id};
@@ -30,7 +30,7 @@ void MemberDirectories::set_own(u64 id) {
   set_id(identity_.node, id);
 }
 
-// ---- The file ----------------------------------------------------------------------------------
+// ---- Persistence -------------------------------------------------------------------------------
 
 void MemberDirectories::open(std::optional<bitcask::DirectoryIds> found, u64 entropy) {
   if (found && found->identity == identity_) {
@@ -113,11 +113,11 @@ void MemberDirectories::give_up(u64 entropy) {
   wanted_.reused = true;
 }
 
-// ---- The log -----------------------------------------------------------------------------------
+// ---- Log entries -------------------------------------------------------------------------------
 
 void MemberDirectories::replace(NodeId member, u64 directory, LogIndex index, Term term) {
   DirectoryTable& table = wanted_.table;
-  // A restarted node applies its log again.
+  // Ignore entries that are replayed after a restart.
   if (table.find(member) == nullptr || index <= table.as_of) return;
   table.as_of = index;
   if (table.has_changed()) table.as_of_term = term;
@@ -141,14 +141,14 @@ void MemberDirectories::restore(const DirectoryTable& table) {
   if (table.id_of(identity_.node) != own()) set_own(own());
 }
 
-// ---- What the others say -----------------------------------------------------------------------
+// ---- Peer handshakes ---------------------------------------------------------------------------
 
 const Introduced* MemberDirectories::heard_of(NodeId member) const {
   const auto found = std::ranges::find(heard_, member, &Introduced::from);
   return found == heard_.end() ? nullptr : &*found;
 }
 
-/// A member that has applied all replacements that this node knows of has the right id for it.
+/// A peer whose table is at least as recent as ours is authoritative for this node's directory id.
 bool MemberDirectories::is_replaced(const Introduced& said) const {
   if (!begun() || !said.begun || said.restored != restored()) return false;
   if (said.table.as_of == LogIndex{} || said.table.as_of < as_of()) return false;
@@ -158,19 +158,19 @@ bool MemberDirectories::is_replaced(const Introduced& said) const {
 
 bool MemberDirectories::refuses(NodeId member) const {
   if (!begun()) return true;
-  // A member that has not introduced itself is accepted: earlier versions never do, and Membership
-  // lets later ones wait.
+  // Accept a member that has sent no handshake. Old versions never send one, and for newer ones
+  // `Membership::awaits_introduction()` filters the messages.
   const Introduced* heard = heard_of(member);
   if (heard == nullptr) return false;
-  if (heard->begun && heard->restored != restored()) return true;  // It has another history.
+  if (heard->begun && heard->restored != restored()) return true;  // Different backup lineage.
   // A node that is not listed has been admitted by an entry that this node has not applied yet.
   const KnownDirectory* known = wanted_.table.find(member);
   return known != nullptr && heard->own != known->id && !is_vouched_for(*heard);
 }
 
-/// Whether a member with a known directory has applied a replacement that this node has not, and
-/// knows the directory that is shown. The replaced member may be the leader, and then only it can
-/// send that entry. Or all members that this node knows are gone: then no listed one can vouch.
+/// Whether a trusted peer with a newer table confirms the directory id in `shown`. This is needed
+/// when the replaced member is the leader, since only it can send the replacement entry. Unlisted
+/// peers are trusted too, because all the members that this node knows may have been removed.
 bool MemberDirectories::is_vouched_for(const Introduced& shown) const {
   return std::ranges::any_of(heard_, [&](const Introduced& other) {
     if (!other.begun || other.table.as_of <= as_of()) return false;
@@ -180,12 +180,12 @@ bool MemberDirectories::is_vouched_for(const Introduced& shown) const {
   });
 }
 
-/// A member that has begun knows another directory for this node. If it knows none, it belongs to a
-/// cluster that has begun without this new directory.
+/// Whether an admitted peer has a different directory id on record for this node. A peer with no id
+/// on record belongs to a cluster that was bootstrapped without this new directory.
 bool MemberDirectories::knows_another(const Introduced& said) const {
   const u64 known = said.table.id_of(identity_.node);
   if (!said.begun || known == own()) return false;
-  // It had not yet applied the entry that admits this directory.
+  // The peer has not yet applied the entry that admits this directory.
   if (begun() && (said.table.as_of < as_of() || said.restored != restored())) return false;
   return known != 0 || !begun();
 }
@@ -263,11 +263,11 @@ bool MemberDirectories::hear(const Introduced& said) {
     wanted_.table = said.table;
     wanted_.restored = said.restored;
     wanted_.begun = true;
-    // The lost directory may have voted up to the term in which it was replaced. In later terms no
-    // candidate can win with its vote: a majority of the others has the entry that replaced it.
-    // Adding one term deposes a leader that still relies on the lost log. A newcomer has no past.
-    // It only takes the term, so that it can tell that to others.
-    // A removed node passes on the table of others, and its own term may be far behind.
+    // The lost directory may have voted in any term up to the one in which it was replaced. In
+    // later terms its vote cannot elect anyone, because a majority of the others has the
+    // replacement entry. Adding one term deposes a leader that still relies on the lost log. A
+    // newly added member has no lost votes, and adopts the term only to pass it on. The sender may
+    // be a removed node whose own term is far behind the table it relays, hence the maximum.
     const Term term = std::max(said.term, said.table.as_of_term);
     if (as_of() != LogIndex{}) wanted_.lost_votes = own_row->is_first ? term : term.next();
   }
@@ -279,7 +279,7 @@ void MemberDirectories::hear_of_new_cluster(const Introduced& said) {
   const bool same_log = said.table.as_of == as_of() && !wanted_.reused &&
                         !bitcask::are_of_different_backups(said.own, own());
   if (!same_log || joins_ || !is_founder(said.from)) return forget(said.from);
-  set_id(said.from, said.own);  // It may have lost its disk again before the cluster has begun.
+  set_id(said.from, said.own);  // The id may change if the peer loses its disk during bootstrap.
   begin_if_all_agree();
 }
 
@@ -287,7 +287,7 @@ void MemberDirectories::forget(NodeId member) {
   std::erase_if(heard_, [&](const Introduced& said) { return said.from == member; });
 }
 
-/// Every founder has told that it has stored the ids that are durable here.
+/// Completes bootstrap once every initial member has confirmed the ids that are durable here.
 void MemberDirectories::begin_if_all_agree() {
   const auto& rows = durable_.table.rows;
   if (joins_ || wanted_.table.rows != rows) return;

@@ -1,23 +1,27 @@
-// Who may take part: the members whose directories the cluster knows.
+// Detects members that have lost their disks, and keeps them out of all quorums.
 //
-// A node that has lost its disk has forgotten its votes and its log. Under its old id it could vote
-// twice, or elect a leader without entries that it had acknowledged. So a directory has an id, and
-// the members remember each other's:
+// A node that has lost its disk has forgotten its votes and its log. Under its old node id it could
+// vote twice in a term, or help elect a leader that lacks entries it had acknowledged. Each data
+// directory therefore has a random id, and members persist each other's:
 //
-// - A new cluster begins when every founder has stored the same ids of all. Until then its nodes
-//   neither vote nor lead. A member that has begun also tells the others.
-// - After that, a member with another directory is refused: its votes and acknowledgements count
-//   nowhere.
-// - An entry of the log names the directory of a newcomer, and the replacement for a lost one. The
-//   others commit it: the new directory does not count yet. Once they have applied it, they tell
-//   the node, which then takes part in later terms than its old directory can have voted in.
-// - Such a node has an empty log, and replays configurations that are long over. So it helps no
-//   candidate whose log lacks as_of(), and only entries after that one change what it knows here.
-// - A directory from before there were ids takes part at once. Its id is stored at first sight.
-// - An older copy of a directory has the right id, but has forgotten entries and votes. When the
-//   node learns that, it gives up the id. From then on it counts as a new directory.
-// - A node that the members do not list any more was removed. It learns that from its log, or from
-//   any member.
+// - A new cluster is bootstrapped once every initial member has persisted the same set of ids.
+//   Until then, no node votes or leads. A member that knows bootstrap is complete notifies the
+//   others.
+// - After that, a member that presents a different id is rejected: its votes and acknowledgements
+//   are ignored.
+// - The id of a joining node, or of a replacement for a lost directory, is recorded in a log entry
+//   that the others commit without it. Once they have applied the entry, they notify the node. It
+//   then participates only in terms later than any its old directory could have voted in.
+// - Such a node starts with an empty log and replays obsolete configurations. It therefore votes
+//   for no candidate whose log lacks as_of(), and only later entries update its table.
+// - A legacy directory, created before ids existed, participates immediately. Peers trust its id on
+//   first use.
+// - A directory rolled back to a stale copy has the right id but has lost entries and votes. When
+//   the node detects this, it discards the id and is treated as having a new directory.
+// - A node that is no longer listed has been removed. It learns this from its log or from any
+//   member.
+//
+// The `begun` flag means that a directory has been admitted, by bootstrap or by a log entry.
 #pragma once
 
 #include <optional>
@@ -30,102 +34,104 @@
 
 namespace snowflk::node {
 
-/// A copyable value.
 class MemberDirectories {
  public:
-  /// `founders`: the members at index 0, ascending. `joins`: as in Options.
+  /// `founders` are the initial members, in ascending order. For `joins`, see `Options`.
   MemberDirectories(bitcask::Identity self, const std::vector<NodeId>& founders,
                     bool joins = false);
 
-  /// Continues from the ids that the directory holds. Nothing: it has none, and its own is made
-  /// from `entropy`. It is then a new directory to the others, even if it had ids that are lost.
+  /// Loads the persisted ids. If there are none, generates a new id from `entropy`. Peers then see
+  /// a new directory, even if only the id files were lost.
   void open(std::optional<bitcask::DirectoryIds> found, u64 entropy);
-  /// The directory was made before there were ids. No effect if open() was given some.
+  /// Marks the directory as predating directory ids. No effect if open() found ids.
   void is_early();
-  /// The directory has a term, but its ids are lost. No effect if open() was given some.
+  /// Marks the directory as having a term but no id files. No effect if open() found ids.
   void has_lost_ids();
-  /// The directory is an older copy: it gets a new id, made from `entropy`, and waits.
+  /// Gives a rolled-back directory a new id, generated from `entropy`. It must be admitted again.
   void give_up(u64 entropy);
   /// Whether the directory got its id when it already had a term and a log.
   [[nodiscard]] bool is_reused() const { return wanted_.reused; }
   /// Whether `said` proves that another directory has replaced this one.
   [[nodiscard]] bool is_replaced(const Introduced& said) const;
-  /// Whether the node must be rebuilt before it takes part (comparison.hpp). It outlasts a restart.
+  /// Whether the state has diverged and must be rebuilt (comparison.hpp). Persisted.
   [[nodiscard]] bool differs() const { return wanted_.differs; }
   void set_differs(bool differs) { wanted_.differs = differs; }
-  /// What Comparison::doubt() last returned. It outlasts a restart too.
+  /// The persisted marker of a suspected divergence; see `Comparison::doubt()`.
   [[nodiscard]] u32 doubt() const { return wanted_.doubt; }
   void set_doubt(u32 doubt) { wanted_.doubt = doubt; }
-  /// After a start, the node helps no candidate for so long (core/raft/lease.cpp).
+  /// How long the node withholds votes after a restart, to honour leases (core/raft/lease.cpp).
   [[nodiscard]] Duration promise() const { return wanted_.promise; }
   void set_promise(Duration promise) { wanted_.promise = promise; }
-  /// The longest promise that a start would keep, whichever write a crash interrupts.
+  /// The longest lease that the node would honour after a crash, whether or not pending writes
+  /// survive.
   [[nodiscard]] Duration stored_promise() const {
     return std::min({durable_.promise, writing_.promise, wanted_.promise});
   }
-  /// Whether a reason to stay out of the cluster is not durable yet. It is written in any phase.
+  /// Whether a rollback or divergence still has to be persisted. That write happens in any phase.
   [[nodiscard]] bool owes_reason() const {
     return (durable_.begun && !wanted_.begun) || (wanted_.differs && !durable_.differs);
   }
-  /// The node's version knows no ids: it takes part at once, and refuses nobody.
+  /// For protocol versions without directory ids: the node participates immediately and rejects no
+  /// peer.
   void know_none() { durable_.begun = wanted_.begun = true; }
   /// Whether the id of this node's directory is durable.
   [[nodiscard]] bool has_stored_id() const { return durable_.own != 0; }
 
-  /// Whether the node may vote, lead and follow.
+  /// Whether the directory has been admitted, so that the node may participate in Raft.
   [[nodiscard]] bool begun() const { return durable_.begun && wanted_.begun; }
-  /// Whether it has been a member, and knows that it is none any more.
+  /// Whether the node was a member and has learned of its removal.
   [[nodiscard]] bool is_removed() const {
     return wanted_.table.has_changed() && begun() && wanted_.table.find(identity_.node) == nullptr;
   }
-  /// Whether what `member` says does not count.
+  /// Whether messages from `member` must be ignored.
   [[nodiscard]] bool refuses(NodeId member) const;
-  /// A member that has begun and knows another directory for this node; nobody if there is none.
+  /// Returns an admitted member that does not accept this node's directory id, or NodeId{} if none.
   [[nodiscard]] NodeId refused_by() const;
-  /// Whether `member` is such a one.
+  /// Whether `member` is admitted and does not accept this node's directory id.
   [[nodiscard]] bool is_refused_by(NodeId member) const;
-  /// The founders that have not confirmed the ids yet. REQUIRES: !begun().
+  /// The initial members that have not yet confirmed the ids. REQUIRES: !begun().
   [[nodiscard]] std::vector<NodeId> missing() const;
 
   /// The id of this node's directory.
   [[nodiscard]] u64 own() const { return wanted_.own; }
-  /// The directory that `member` shows; 0: it has said nothing.
+  /// The directory id that `member` announced, or 0 if it has not.
   [[nodiscard]] u64 shown_by(NodeId member) const;
-  /// Whether `member` has said that it waits.
+  /// Whether `member` announced that it is waiting for admission.
   [[nodiscard]] bool waits(NodeId member) const;
-  /// In terms up to this one, an earlier directory of this node may have voted.
+  /// The highest term in which a previous directory of this node may have voted.
   [[nodiscard]] Term lost_votes() const { return durable_.lost_votes; }
-  /// Configurations up to this entry are void: they are those of the cluster that was backed up.
+  /// After a restore from backup, configurations up to this index are ignored: they belong to the
+  /// original cluster.
   [[nodiscard]] LogIndex restored() const { return wanted_.restored; }
 
-  /// The entry at `index`, of `term`, is applied: from now on, `directory` is that of `member`.
+  /// Applies the entry at (`index`, `term`) that assigns `directory` to `member`.
   void replace(NodeId member, u64 directory, LogIndex index, Term term);
-  /// The same for an entry with a configuration.
+  /// Applies the configuration entry at (`index`, `term`).
   void follow(const raft::Configuration& members, LogIndex index, Term term);
 
   [[nodiscard]] const DirectoryTable& table() const { return wanted_.table; }
   [[nodiscard]] LogIndex as_of() const { return wanted_.table.as_of; }
   [[nodiscard]] LogIndex stored_as_of() const { return durable_.table.as_of; }
-  /// Takes the table of a snapshot. No effect if this node knows a later entry.
+  /// Adopts a snapshot's table if it is newer than the current one.
   void restore(const DirectoryTable& table);
 
-  /// What this node says to the others: only what is durable. `term`: its current one.
+  /// Builds the handshake message, from durable state only. `term` is the current term.
   [[nodiscard]] wire::Directories directories(Term term, std::vector<std::byte>& scratch) const;
-  /// The same for earlier versions; nothing if they could not read it.
+  /// Builds the handshake message for older versions, or nullopt if their format cannot express it.
   [[nodiscard]] std::optional<wire::Introduction> introduction(
       Term term, std::vector<std::byte>& scratch) const;
-  /// Takes what a node says. True if it should hear from this node again.
+  /// Processes a peer's handshake. Returns true if this node should resend its own.
   bool hear(const Introduced& said);
-  /// There is a new connection to `member`, perhaps to another directory.
+  /// Discards the handshake of `member`. A new connection may lead to a different directory.
   void forget(NodeId member);
 
-  /// What must be written; nothing if all is.
+  /// Returns the state to persist, or nullopt if it is already durable.
   [[nodiscard]] std::optional<bitcask::DirectoryIds> unwritten();
-  /// What unwritten() returned is durable.
+  /// Marks the state last returned by unwritten() as durable.
   void written();
 
  private:
-  /// bitcask::DirectoryIds explains these.
+  /// The persisted state. See `bitcask::DirectoryIds` for the fields.
   struct Stored {
     u64 own = 0;
     bool begun = false;
@@ -141,7 +147,7 @@ class MemberDirectories {
     friend bool operator==(const Stored&, const Stored&) = default;
   };
 
-  /// Null: `member` has said nothing.
+  /// Returns the handshake of `member`, or null if none was received.
   [[nodiscard]] const Introduced* heard_of(NodeId member) const;
   [[nodiscard]] bool is_vouched_for(const Introduced& shown) const;
   [[nodiscard]] bool knows_another(const Introduced& said) const;
@@ -154,11 +160,11 @@ class MemberDirectories {
   bitcask::Identity identity_;
   std::vector<NodeId> founders_;
   bool joins_;
-  u64 generation_ = 0;  // of durable_
+  u64 generation_ = 0;  // generation of `durable_`
   Stored durable_;
   Stored wanted_;
-  Stored writing_;                 // or durable_
-  std::vector<Introduced> heard_;  // ascending
+  Stored writing_;                 // the write in flight; equals `durable_` if there is none
+  std::vector<Introduced> heard_;  // received handshakes, sorted by sender
   SNOWFLK_STATE(identity_, founders_, joins_, generation_, durable_, wanted_, writing_, heard_);
 };
 

@@ -1,5 +1,9 @@
-// Who takes part in the cluster: by which configuration, with which directory
-// (member_directories.hpp), and in which version (versions.hpp, type_versions.hpp).
+// Decides which nodes may participate in the cluster. It combines three views:
+//
+// - The Raft configuration, which defines quorums and takes effect when its entry is appended.
+// - The data directory ids (member_directories.hpp), which take effect when their entry is applied.
+//   They are also stored outside the log, so they remain available if the log is corrupt.
+// - The versions of the protocol (versions.hpp) and of a user-defined type (type_versions.hpp).
 #pragma once
 
 #include <expected>
@@ -14,7 +18,6 @@
 
 namespace snowflk::node {
 
-/// A copyable value.
 class Membership {
  public:
   explicit Membership(const Options& options);
@@ -29,25 +32,26 @@ class Membership {
 
   // ---- Configurations (changes.cpp) ----------------------------------------------------------
 
-  /// The index of the entry that members() come from; 0: they are the founders.
+  /// The log index of members(), or 0 for the initial configuration.
   [[nodiscard]] LogIndex configured() const { return configured_; }
-  /// Takes the latest configuration of `raft`.
+  /// Adopts the latest configuration of `raft`.
   void take_configuration(const raft::Raft& raft);
-  /// What the entry at `index` means, if its payload is `named`.
+  /// Returns the effective configuration for the entry at `index`, whose payload is `named`.
+  /// Entries restored from a backup map to the initial members.
   [[nodiscard]] raft::Configuration meant_by(LogIndex index, raft::Configuration named) const;
-  /// To be called when an entry with a configuration is applied.
+  /// Must be called when a configuration entry is applied.
   void on_applied(const Context& context, LogIndex index, Term term);
-  /// The other nodes that may have copies of this node's data. It is also known while the log
-  /// cannot be read.
+  /// The peers that may hold copies of this node's data. Available even if the log is unreadable.
   [[nodiscard]] std::vector<NodeId> others() const;
-  /// The configuration that an operator wants; or why it cannot be, as an error for the client.
-  /// REQUIRES: members() are not joint.
+  /// Returns the configuration that results from `changes`, or an error message for the client.
+  /// REQUIRES: members() is not a joint configuration.
   [[nodiscard]] std::expected<raft::Configuration, std::string> plan(Bytes changes) const;
-  /// Whether `member` can take over from this leader.
+  /// Whether `member` is a valid leadership transfer target.
   [[nodiscard]] bool can_take_over(const Context& context, NodeId member) const;
-  /// The best of those; nobody if there is none.
+  /// Returns the most up-to-date valid transfer target, or NodeId{} if there is none.
   [[nodiscard]] NodeId successor(const Context& context) const;
-  /// Whether this leader has lost its link to `member`, or has not heard it for a few heartbeats.
+  /// Whether the leader is disconnected from `member` or has not heard from it for a few
+  /// heartbeats.
   [[nodiscard]] static bool is_gone(const Context& context, NodeId member);
 
   // ---- Directories (introductions.cpp) -------------------------------------------------------
@@ -55,51 +59,52 @@ class Membership {
   void open(const Options& options, const Booted& input);
   /// Whether the ids that open() has found are durable.
   bool confirm_ids(const Context& context) { return ids_writer_.confirm(context.out()); }
-  /// Introduces the node to all, and again at each deadline().
+  /// Sends the handshake to all peers, and sets deadline() for the next resend.
   void wait_for_cluster(const Context& context);
-  /// REQUIRES: the node waits.
+  /// When to resend the handshake. REQUIRES: the node is in the waiting phase.
   [[nodiscard]] Instant deadline() const { return introduce_at_; }
   void introduce_to_all(const Context& context);
   void on_peer_up(const Context& context, NodeId peer);
   void on_peer_down(NodeId peer);
-  /// What `frame` says of the directories; nothing if it is no such frame, or one that this node
-  /// does not need.
+  /// Decodes the handshake in `frame`. Returns nullopt for other frames and for redundant
+  /// old-format handshakes.
   [[nodiscard]] std::optional<Introduced> introduced_by(const Context& context,
                                                         const wire::Frame& frame) const;
-  /// False: another directory has replaced this node's, and the caller must give it up. `asks`: the
-  /// sender wants an answer.
+  /// Processes a handshake. `asks` is true if the sender wants a reply. Returns false if this
+  /// node's directory has been replaced; the caller must then discard its id.
   [[nodiscard]] bool on_introduction(const Context& context, const Introduced& said, bool asks);
-  /// Whether the sender of `frame` has to name its directory first. If so, it is asked for that.
+  /// Whether `frame` must be dropped because its sender has sent no handshake. If so, requests one.
   [[nodiscard]] bool awaits_introduction(const Context& context, const wire::Frame& frame);
-  /// Whether a majority knows another directory for this node.
+  /// Whether a majority rejects this node's directory id.
   [[nodiscard]] bool is_refused() const {
     return members_.holds_for_majority([&](NodeId it) { return directories_.is_refused_by(it); });
   }
-  /// Reminds a follower of what it has acknowledged, if `reply` suggests that it lacks that.
+  /// If `reply` suggests that the follower has lost acknowledged entries, sends it its match index
+  /// so that it can detect a rollback.
   void doubt_refusal(const Context& context, NodeId from,
                      const raft::AppendEntriesReply& reply) const;
-  /// Whether `said` proves that this node's directory is an older copy.
+  /// Whether `said` proves that this node's directory was rolled back to a stale copy.
   [[nodiscard]] static bool is_older_copy(const Context& context, const wire::Acknowledged& said);
-  /// Whether `command` names the directory that a refused member shows. So no operator can shut out
-  /// a member that counts.
+  /// Whether `command` names the directory id announced by a currently rejected member. This keeps
+  /// an operator from locking out a healthy member.
   [[nodiscard]] bool can_replace(const machine::AdminCommand& command) const;
-  /// Begins to write what has changed.
+  /// Starts persisting the directory ids if they have changed.
   void store_ids(const Context& context);
-  /// The background lane is done up to `up_to`. Returns whether that has made the ids durable.
+  /// Handles background disk completions up to `up_to`. Returns true if the ids became durable.
   bool on_done(const Context& context, u64 up_to);
-  /// Whether this operation of the background lane writes the ids.
+  /// Whether background operation `sequence` is part of writing the ids.
   [[nodiscard]] bool owns(u64 sequence) const { return ids_writer_.owns(sequence); }
 
   // ---- Leases (promises.cpp) -----------------------------------------------------------------
 
-  /// A leader wants a promise for so long.
+  /// Raises the persisted lease duration after a leader has requested a lease of length `asked`.
   void want_promise(const Context& context, Duration asked);
-  /// Tells `raft` whether it may use leases, and which promises are stored.
+  /// Tells `raft` whether it may use leases, and the longest lease that it may grant.
   void allow_leases(const Context& context, raft::Raft& raft);
 
   // ---- Versions (upgrades.cpp) ---------------------------------------------------------------
 
-  /// Whether the committed log has begun `version`.
+  /// Whether a committed entry has activated protocol version `version` or a later one.
   [[nodiscard]] bool uses(const raft::Raft& raft, u16 version) const {
     return versions_.in_use(raft.commit_index()) >= version;
   }
@@ -107,22 +112,23 @@ class Membership {
   [[nodiscard]] bool can_compact(const Options& options, const raft::Raft& raft) const {
     return options.compacts && uses(raft, wire::kSinceOf<wire::InstallSnapshot>);
   }
-  /// To be called for each entry that the node stores.
+  /// Must be called for every entry appended to the store.
   void note_entry(bitcask::Store& store, LogIndex index, raft::EntryKind kind);
-  /// To be called for each frame.
+  /// Records the sender's protocol version. Must be called for every frame.
   void note_version(const Context& context, NodeId member, u16 version);
-  /// The newer version in which this leader has heard all members; 0: there is none.
+  /// On the leader, a newer protocol version that all members support. 0 if there is none.
   [[nodiscard]] u16 version_to_begin(const Context& context) const;
-  /// Whether the node acts on a frame of `from`. It refuses the write of a member that is too old.
+  /// Whether to process a message from `from`. Replies with an error to a write forwarded by a
+  /// member whose version is too old.
   [[nodiscard]] bool takes_from(const Context& context, NodeId from, const wire::Body& body) const;
-  /// An operator wants the cluster to use version `own` without some members. Returns why that is
-  /// refused; nothing if it is not.
+  /// Validates an operator's request to activate protocol version `own` without waiting for some
+  /// members. Returns an error message if the request is invalid.
   [[nodiscard]] std::optional<std::string> why_not_given_up(
       u16 own, const machine::AdminCommand& order) const;
-  /// Why a command of a newer version cannot be written yet.
+  /// Returns the error message for a command that needs a protocol version that is not yet active.
   [[nodiscard]] std::string why_too_new(NodeId leader, const machine::CommandInfo& judged) const;
 
-  /// REQUIRES of the invariants of each owner: the node is running.
+  /// REQUIRES: the node is running, as for the invariants of every component.
   void check_invariants(const Context& context) const {
     SNOWFLK_ASSERT(directories_.begun());
     SNOWFLK_ASSERT(!directories_.differs());
@@ -141,8 +147,8 @@ class Membership {
   TypeVersions type_versions_;
   bitcask::IdsWriter ids_writer_;
   Instant introduce_at_ = kNever;
-  Instant ask_at_ = kLongAgo;  // the earliest time to ask a peer again for its introduction
-  std::vector<std::byte> introduction_;  // reused
+  Instant ask_at_ = kLongAgo;            // rate limit: earliest time to request a handshake again
+  std::vector<std::byte> introduction_;  // scratch buffer
   SNOWFLK_STATE(self_, founders_, members_, configured_, directories_, versions_, type_versions_,
                 ids_writer_, introduce_at_, ask_at_, SNOWFLK_NOT_STATE(introduction_));
 };

@@ -1,12 +1,14 @@
-// A promise not to vote (core/raft/lease.cpp) outlasts a restart: the node stores how long its
-// promises are, and keeps one of that length whenever it starts Raft.
+// A voter that grants a lease promises not to vote for a while (core/raft/lease.cpp). To honour
+// this across a crash, the node persists the lease duration and withholds its vote for that long
+// whenever Raft starts.
 #include <algorithm>
 
 #include "core/node/membership/membership.hpp"
 
 namespace snowflk::node {
 
-/// Earlier versions could not read the file, so the log must have left them behind.
+/// Older versions cannot read an ids file with a lease duration, so wait until the log excludes
+/// them.
 void Membership::want_promise(const Context& context, Duration asked) {
   if (versions_.needed() < raft::kWholeRaftSince) return;
   const Duration promise = std::min(asked, context.options.election_timeout_min);
@@ -17,7 +19,7 @@ void Membership::allow_leases(const Context& context, raft::Raft& raft) {
   const Options& options = context.options;
   if (options.leases && uses(raft, raft::kWholeRaftSince)) raft.use_leases();
   if (directories_.promise() == Duration{}) return;
-  // An earlier start had longer timeouts.
+  // Lower a duration left over from a run with longer timeouts, once it has elapsed.
   if (directories_.promise() > options.election_timeout_min && !raft.is_promised(context.now)) {
     directories_.set_promise(options.election_timeout_min);
   }

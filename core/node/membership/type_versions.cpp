@@ -32,7 +32,7 @@ void TypeVersions::introduce_to_all(const Context& context) const {
 
 void TypeVersions::on_frame(const Context& context, NodeId from, const wire::TypeVersion& said) {
   SNOWFLK_ASSERT(from != context.options.self);
-  if (context.peers().epoch(from) == 0) return;  // This node asks when it learns of the connection.
+  if (context.peers().epoch(from) == 0) return;  // Requested again on `PeerUp`.
   forget(from);
   heard_.push_back({.peer = from, .newest = said.newest, .mark = said.mark});
   if (said.asks) tell(context, from, false);
@@ -77,7 +77,7 @@ std::optional<machine::TypeSwitch> TypeVersions::take_switch(const Context& cont
   const machine::Machine& machine = context.replica.machine();
   SNOWFLK_ASSERT(version > machine.type_version());
   SNOWFLK_ASSERT(version <= own_);
-  // A program that lacks the version in use would have stopped at a command.
+  // If this program lacks the active version, no command has been applied: it would have halted.
   const bool is_empty = machine.type_version() < context.options.type->oldest_version();
   const machine::TypeSwitch wanted{.version = version, .anew = is_empty};
   if (std::exchange(tried_, version) != version) {

@@ -1,9 +1,9 @@
-// Which version of a user's type each member has, and when the cluster switches to a newer one.
+// Rolling upgrades of a user-defined replicated type.
 //
-// A program behaves as the version that the log has begun. Members tell each other their newest
-// version on each connection. When all have a newer one, the leader appends an entry that begins it
-// (machine::TypeSwitch). A program that lacks the version stops at that entry. So safety does not
-// depend on what the members have heard.
+// A program behaves as the type version that the log has activated. Members announce their newest
+// version on each connection. When all have a newer one, the leader appends an entry that activates
+// it (machine::TypeSwitch). A program that lacks the version halts at that entry, so safety does
+// not depend on the announcements.
 #pragma once
 
 #include <optional>
@@ -14,33 +14,34 @@
 
 namespace snowflk::node {
 
-/// A copyable value.
 class TypeVersions {
  public:
   explicit TypeVersions(const Options& options) : own_(options.type->newest_version()) {}
 
-  /// Tells `peer` the version of this node, and asks for that of the peer.
+  /// Sends this node's type version to `peer` and requests the peer's.
   void introduce(const Context& context, NodeId peer) const;
   void introduce_to_all(const Context& context) const;
   void on_frame(const Context& context, NodeId from, const wire::TypeVersion& said);
-  /// The connection has ended. The peer may come back as another program.
+  /// Forgets the version of a disconnected peer, which may reconnect with a different binary.
   void forget(NodeId peer);
 
-  /// The members that are not known to have `version`, as this program means it.
+  /// The members not known to support `version` with the same definition as this program.
   [[nodiscard]] std::vector<NodeId> lacking(const Options& options,
                                             const raft::Configuration& members, u32 version) const;
-  /// Whether this node leads, and all members have a version that its log does not begin yet.
+  /// Whether this node is the leader and all members support a version that it has not yet
+  /// proposed.
   [[nodiscard]] bool is_due(const Context& context) const { return own_ != 1 && due(context) != 0; }
-  /// The entry that this leader must append now, if any. It first tries the switch on a copy of its
-  /// state. If that fails, it no longer offers the version, and failure() says why.
+  /// Returns the version switch that the leader must append now, if any. The migration is first
+  /// tried on a copy of the state. If that fails, the node stops offering the version and sets
+  /// failure().
   [[nodiscard]] std::optional<machine::TypeSwitch> take_switch(const Context& context);
   /// Whether this leader has a newer version, and has yet to apply the entries of earlier terms.
   [[nodiscard]] bool may_switch_first(const Context& context) const;
-  /// Whether the log of this leader begins `version`, as far as it has appended that itself.
+  /// Whether this leader has proposed `version`, or a later one, in the current term.
   [[nodiscard]] bool has_proposed(const Context& context, u32 version) const {
     return proposed_in_ == context.term() && proposed_ >= version;
   }
-  /// A clause; empty unless a trial has failed.
+  /// The error from a failed migration dry run, otherwise empty.
   [[nodiscard]] const std::string& failure() const { return failure_; }
 
  private:
@@ -58,7 +59,9 @@ class TypeVersions {
   std::vector<Heard> heard_;
   Term proposed_in_;
   u32 proposed_ = 0;
-  u32 tried_ = 0;  // A trial may take so long that the leader is deposed. So none is repeated.
+  // The last version that had a dry run. It is not repeated, because it may take long enough to
+  // cost the node its leadership.
+  u32 tried_ = 0;
   std::string failure_;
   SNOWFLK_STATE(own_, heard_, proposed_in_, proposed_, tried_, failure_);
 };

@@ -1,11 +1,12 @@
-// Which version the members use, and which member is too old for it.
+// Activates protocol versions and rejects members that are too old.
 #include <algorithm>
 
 #include "core/node/membership/membership.hpp"
 
 namespace snowflk::node {
 
-/// The entry is acknowledged only when the directory is marked as one that earlier versions refuse.
+/// A version entry is acknowledged only after the directory's format version has been raised, so
+/// that older binaries refuse to open it.
 void Membership::note_entry(bitcask::Store& store, LogIndex index, raft::EntryKind kind) {
   SNOWFLK_ASSERT(index == store.last_index());
   versions_.appended(index, kind);
@@ -28,8 +29,8 @@ u16 Membership::version_to_begin(const Context& context) const {
   return common > versions_.needed() ? common : u16{0};
 }
 
-/// The node follows a leader of an earlier version: the entry that begins the newer one may not be
-/// committed.
+/// AppendEntries from a leader with an older version is still accepted, because the entry that
+/// activates the newer version may be uncommitted.
 bool Membership::takes_from(const Context& context, NodeId from, const wire::Body& body) const {
   if (directories_.refuses(from)) return false;
   if (!versions_.refuses(from) || std::holds_alternative<wire::AppendEntriesView>(body)) {

@@ -1,4 +1,4 @@
-// What a node lends to the owners of its state, for the length of one call.
+// The shared node state that components borrow for the duration of a call.
 #pragma once
 
 #include <optional>
@@ -13,15 +13,15 @@
 
 namespace snowflk::node {
 
-/// Each step makes one on its stack. An owner stores no part of it.
+/// Created on the stack in each step. Components must not keep references into it.
 struct Context {
   Instant now;
   WallTime wall;
   const Options& options;
-  const raft::Configuration& members;  // the latest in the log, as of the last time that Raft ran
+  const raft::Configuration& members;  // latest in the log, as of when Raft last ran
   const Phase& phase;
   bitcask::Store& store;
-  const std::optional<raft::Raft>& raft;  // nothing unless the node is running
+  const std::optional<raft::Raft>& raft;  // empty unless the node is running
   machine::Replica& replica;
   Outbox& outbox;
   Effects& effects;
@@ -39,41 +39,44 @@ struct Context {
   void answer(const Origin& origin, machine::NodeError error) const {
     outbox.answer_error(effects, origin, kind_of(error), text_of(error));
   }
-  /// Tells a client that its command was not carried out, and never will be.
+  /// Replies with an error that guarantees that the command was not and will not be executed.
   void refuse(const Origin& origin, std::string_view text) const {
     outbox.answer_error(effects, origin, machine::ErrorKind::refused, text);
   }
 
-  // REQUIRES of these: the node is running.
+  // The following methods require the running phase.
   [[nodiscard]] bool leads() const { return raft->role() == raft::Role::leader; }
   [[nodiscard]] bool is_only_voter() const { return members.is_only_voter(options.self); }
-  /// Whether no other node has the log, or gets it.
+  /// Whether this node is the only member, counting learners.
   [[nodiscard]] bool is_alone() const { return members.ids().size() == 1 && is_only_voter(); }
-  /// Whether a damaged value fails only the commands that need it. That is so where no other voter
-  /// can restore it. When a merge leaves such a value behind, its key gets bitcask::kDamageMark.
-  /// Several voters have marks only from a backup or from such a time, the same at all of them.
+  /// Whether a corrupt value fails only the commands that read it, instead of taking the node out
+  /// of service. This applies to a sole voter, which has no other voter to repair from. A merge
+  /// that skips such a value points its key at `bitcask::kDamageMark`. A larger cluster can only
+  /// inherit these markers from a backup or from its time as a single voter, so all its replicas
+  /// have the same ones.
   [[nodiscard]] bool serves_with_damage() const {
     constexpr u16 kSinceDamageMarks = 5;
     static_assert(meta_format_of(kSinceDamageMarks) == bitcask::kSizedFormat);
     return is_only_voter() && options.version >= kSinceDamageMarks;
   }
   [[nodiscard]] Term term() const { return raft->hard_state().current_term; }
-  /// "If existing log entry has same index and term as snapshot's last included entry, retain log
-  /// entries following it and reply" (Figure 13). They may be committed, also by this node's
+  /// Whether `index` is committed, or the log has an entry of `of_term` there. "If existing log
+  /// entry has same index and term as snapshot's last included entry, retain log entries following
+  /// it and reply" (Figure 13): those entries may have been committed with this node's
   /// acknowledgement.
   [[nodiscard]] bool has_entry(LogIndex index, Term of_term) const;
 };
 
-/// What the on_read() of each owner returns.
+/// The result of offering a completed disk read to a component's on_read().
 struct ReadResult {
   bitcask::ReadStatus status = bitcask::ReadStatus::not_mine;
-  /// The record that is rotten. Rot without a place is in the hints of the snapshot.
+  /// Location of the corrupt record. Corruption without a location is in a snapshot's hint file.
   std::optional<bitcask::RecordLocation> place = std::nullopt;
 
   static ReadResult taken_if(bool taken) {
     return {taken ? bitcask::ReadStatus::taken : bitcask::ReadStatus::not_mine};
   }
-  /// `reader` has returned `status`.
+  /// Wraps `status`. On corruption, takes the location from `reader`.
   template <class Reader>
   static ReadResult of(bitcask::ReadStatus status, const Reader& reader) {
     if (status != bitcask::ReadStatus::rot) return {status};

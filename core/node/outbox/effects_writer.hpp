@@ -1,7 +1,7 @@
 // Writes the frames and replies of one step into the arena of its effects.
 //
-// The arena moves while it grows, so frames and replies are remembered by their offsets until
-// finish() turns the offsets into spans.
+// The arena may be reallocated as it grows, so frames and replies are tracked by offset until
+// finish() converts the offsets to spans.
 #pragma once
 
 #include <vector>
@@ -30,7 +30,7 @@ class EffectsWriter {
     effects.replies.push_back(Reply{.client = client, .request = request, .reply = {}});
   }
 
-  /// Call it after the last send and reply of the step.
+  /// Must be called after the step's last send() and reply().
   void finish(Effects& effects) {
     SNOWFLK_ASSERT(frames_.size() == effects.sends.size());
     SNOWFLK_ASSERT(replies_.size() == effects.replies.size());

@@ -7,7 +7,7 @@
 
 namespace snowflk::node {
 
-/// Names one forwarded request; unique within one incarnation of the node that forwards.
+/// Identifies a forwarded request. Unique on the forwarding node until it restarts.
 struct ForwardId {
   static constexpr bool kScalar = true;
   u64 value = 0;
@@ -17,11 +17,11 @@ struct ForwardId {
 struct Origin {
   enum class Kind : u8 { nobody, client, peer };
 
-  Kind kind = Kind::nobody;  // nobody: the client has left
+  Kind kind = Kind::nobody;  // `nobody` if no client waits for the reply
   ClientId client;
   RequestId request;
   NodeId peer;
-  u64 epoch = 0;  // of the stream that brought the peer's request
+  u64 epoch = 0;  // epoch of the stream on which the peer's request arrived
   ForwardId forward;
   SNOWFLK_STATE(kind, client, request, peer, epoch, forward);
 

@@ -49,8 +49,8 @@ void Outbox::answer(Effects& effects, const Origin& origin, Bytes reply) {
       });
       return;
     case Origin::Kind::peer:
-      // The answer takes the stream that brought the request. If that stream is gone, the peer has
-      // already told its client that the outcome is unknown.
+      // Reply on the stream that carried the request. If that stream is gone, the peer has already
+      // told its client that the outcome is unknown.
       return send_in_epoch(effects, origin.peer, origin.epoch,
                            wire::ForwardReply{.id = origin.forward.value, .reply = reply});
   }

@@ -1,4 +1,4 @@
-// Gathers what a step sends, answers and asks of the disk.
+// Collects the messages, replies and disk requests of one step.
 #pragma once
 
 #include <string_view>
@@ -15,17 +15,16 @@
 
 namespace snowflk::node {
 
-/// A copyable value.
 class Outbox {
  public:
   explicit Outbox(const Options& options);
 
-  /// Clears `effects`, and renews the budget.
+  /// Clears `effects` and resets the per-step budget.
   void begin_step(const Options& options, Effects& effects);
-  /// Completes `effects`, but for the deadline.
+  /// Finalises `effects`, except for the deadline.
   void end_step(Effects& effects);
 
-  /// `body`: the arguments of wire::encode().
+  /// Sends a datagram. `body` is forwarded to wire::encode().
   template <class... Body>
   void send_datagram(Effects& effects, NodeId to, const Body&... body) {
     SNOWFLK_ASSERT(to != sender_.self);
@@ -50,7 +49,7 @@ class Outbox {
   bitcask::DiskRequests disk_;
   wire::Sender sender_;
   StepBudget budget_;
-  // These are reused from step to step.
+  // Scratch buffers, reused across steps.
   EffectsWriter writer_;
   std::vector<bitcask::Event> store_events_;
   std::vector<std::byte> error_;

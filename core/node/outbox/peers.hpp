@@ -1,4 +1,4 @@
-// The streams to peers, each with its epoch; and whose disks are full.
+// Per-peer connection state (the stream and its epoch) and disk-full status.
 #pragma once
 
 #include <algorithm>
@@ -12,7 +12,7 @@ namespace snowflk::node {
 
 class Peers {
  public:
-  /// Ignores an epoch that is older than the present one: the news came late.
+  /// Records a new stream. Late notifications for older epochs are ignored.
   void up(NodeId peer, u64 epoch) {
     Stream& stream = find_or_add(peer);
     if (epoch <= stream.newest) return;
@@ -25,7 +25,7 @@ class Peers {
     stream.newest = epoch;
     stream.stands = false;
   }
-  /// Calls visit(peer) for each peer with a stream, ascending. It may be no member.
+  /// Calls visit(peer) for each connected peer in id order, including non-members.
   template <class Visit>
   void for_each_connected(Visit visit) const {
     for (const Stream& stream : streams_) {
@@ -39,7 +39,7 @@ class Peers {
     return found->newest;
   }
 
-  /// The disk of `peer` counts as full until then.
+  /// Treats the disk of `peer` as full until `until`.
   void set_full_until(NodeId peer, Instant until) { find_or_add(peer).full_until = until; }
   [[nodiscard]] bool is_full(NodeId peer, Instant now) const {
     const auto found = std::ranges::find(streams_, peer, &Stream::peer);
@@ -48,9 +48,9 @@ class Peers {
   [[nodiscard]] bool any_is_full(Instant now) const {
     return std::ranges::any_of(streams_, [&](const Stream& one) { return now < one.full_until; });
   }
-  /// `peer` waits to be rebuilt, and takes no entries until then.
+  /// Treats `peer` as unable to accept entries until `until`, because it awaits a rebuild.
   void set_out_until(NodeId peer, Instant until) { find_or_add(peer).out_until = until; }
-  /// Whether `peer` is connected, and neither full nor out.
+  /// Whether `peer` is connected, has free space and is not awaiting a rebuild.
   [[nodiscard]] bool has_room(NodeId peer, Instant now) const {
     const auto found = std::ranges::find(streams_, peer, &Stream::peer);
     return found != streams_.end() && found->stands &&
@@ -67,7 +67,7 @@ class Peers {
     SNOWFLK_STATE(peer, newest, stands, full_until, out_until);
   };
 
-  /// Any node may connect. So with this many, those without a stream are forgotten.
+  /// Any node may connect, so disconnected peers are evicted when the table reaches this size.
   static constexpr std::size_t kRememberedMax = 64;
 
   Stream& find_or_add(NodeId peer) {

@@ -1,7 +1,7 @@
-// The work that one step may still do. The rest waits for the next step, which follows at once.
+// Limits the work done in one step. Remaining work is deferred to an immediate wake-up.
 //
-// A driver gives many inputs in one turn of its loop, and wakes the node once. So only a wake-up
-// renews the budget for work. Entries and reads have one each, so that neither starves the other.
+// A driver delivers many inputs per event loop iteration but only one wake-up, so only a wake-up
+// resets the work budget. Applies and reads have separate budgets, so neither starves the other.
 #pragma once
 
 #include <algorithm>

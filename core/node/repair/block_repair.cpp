@@ -21,7 +21,8 @@ void BlockRepair::begin(const bitcask::Store& store, Instant start) {
   }
   if (!batches_.empty()) return;
   if (!survey.log_is_intact) return give_up();
-  // The disk has returned the right bytes this time, or no start needs the file.
+  // The scan found the log intact: the read error was transient, or recovery does not need the
+  // file.
   if (survey.rot_is_in_log) return;
   if (rot.bytes == 0) return give_up();
   const u64 merged = rot.file.kind == bitcask::FileKind::merged ? bitcask::kMergedBit : 0;
@@ -29,14 +30,14 @@ void BlockRepair::begin(const bitcask::Store& store, Instant start) {
   step_ = Step::finding_key;
 }
 
-/// No checksum is left that could prove a copy.
+/// Abandons in-place repair, because no checksum survives to verify a copy against.
 void BlockRepair::give_up() {
   step_ = Step::pausing;
   again_at_ = kNever;
   stuck_ = true;
 }
 
-/// The key in the record may be damaged too.
+/// Looks up the record's key in the keydir by location, because the key on disk may be corrupt too.
 void BlockRepair::find_key(const bitcask::Keydir& keys) {
   SNOWFLK_ASSERT(step_ == Step::finding_key);
   SNOWFLK_ASSERT(place_.has_value());
@@ -109,8 +110,8 @@ bool BlockRepair::on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::
   return true;
 }
 
-/// The first attempt trusts the local entry table. Each further one takes the damaged rows from
-/// another peer: peers may have different entries at one index.
+/// The first attempt trusts the batch's local entry table. Each further attempt takes the corrupt
+/// rows from a different peer, because peers may have different entries at the same index.
 void BlockRepair::try_batch(bitcask::Output out) {
   SNOWFLK_ASSERT(!place_);
   SNOWFLK_ASSERT(!reader_.busy());
@@ -122,7 +123,8 @@ void BlockRepair::try_batch(bitcask::Output out) {
   step_ = Step::failed;
 }
 
-/// Asks for the next entry, or writes the batch. False: this attempt has failed.
+/// Requests the next missing entry, or writes the completed batch. Returns false if this attempt
+/// failed.
 bool BlockRepair::advance_batch(bitcask::Output out) {
   SNOWFLK_ASSERT(!batches_.empty());
   if (const auto index = batch_.wanted()) {
@@ -159,7 +161,7 @@ bool BlockRepair::on_reply(NodeId from, const wire::RepairReply& reply, bitcask:
   return false;
 }
 
-/// The peer's value may be an older or a newer one. Only the record's own checksum can tell.
+/// The peer may have an older or newer value, so accept it only if it matches the local checksum.
 bool BlockRepair::take_value(Bytes value, bitcask::Output out) {
   SNOWFLK_ASSERT(step_ == Step::asking);
   SNOWFLK_ASSERT(place_.has_value());
@@ -174,8 +176,8 @@ bool BlockRepair::take_value(Bytes value, bitcask::Output out) {
   return true;
 }
 
-/// Writes from the first byte that differs from what was read to the last one. If a crash cuts that
-/// short, each unit is as damaged as before, or intact.
+/// Rewrites only the range that differs from what was read. If a crash tears the write, each sector
+/// is either repaired or no worse than before.
 void BlockRepair::write(bitcask::FileId file, u64 offset, Bytes restored, bitcask::Output out) {
   SNOWFLK_ASSERT(step_ != Step::writing);
   const Bytes found = reader_.bytes();

@@ -1,7 +1,8 @@
-// Restores damaged bytes from the copies that peers have: entries of the log, or one record.
+// Repairs corrupt log entries, or a single corrupt record, in place from the peers' copies.
 //
-// It writes only bytes that were written there before, as the checksums that are left prove. So it
-// needs no leader and no majority, and peers that are damaged elsewhere can help (docs/adr/0016).
+// It only writes bytes that the surviving checksums prove to be the original ones. It therefore
+// needs neither a leader nor a quorum, and can use peers that are corrupt elsewhere
+// (docs/adr/0016).
 #pragma once
 
 #include <optional>
@@ -16,7 +17,6 @@
 
 namespace snowflk::node {
 
-/// A copyable value.
 class BlockRepair {
  public:
   struct Question {
@@ -24,24 +24,25 @@ class BlockRepair {
     wire::Repair message;  // borrowed until the next call
   };
 
-  /// Its first round begins at `start`. REQUIRES: the store has a survey.
+  /// Schedules the first attempt at `start`. REQUIRES: the store has finished its corruption scan.
   void begin(const bitcask::Store& store, Instant start);
-  /// Does a bounded piece of the work. `keys`: those that the node had when it found the damage.
+  /// Does a bounded amount of work, and returns a request to send, if any. `keys` is the keydir
+  /// from when the corruption was detected.
   std::optional<Question> go_on(Instant now, const Options& options,
                                 const std::vector<NodeId>& peers, const Peers& streams,
                                 const bitcask::Keydir& keys, bitcask::Output out);
-  /// False: the read belongs to another part.
+  /// Handles a completed disk read. Returns false if another component issued it.
   bool on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes,
                bitcask::Output out);
-  /// Returns whether the copy was taken.
+  /// Returns whether the peer's copy was accepted.
   bool on_reply(NodeId from, const wire::RepairReply& reply, bitcask::Output out);
-  /// The log lane is done up to `up_to`.
+  /// Handles the completion of log disk operations up to sequence number `up_to`.
   void on_done(u64 up_to, bitcask::Output out);
 
   [[nodiscard]] bool has_begun() const { return step_ != Step::idle; }
-  /// All is restored and durable.
+  /// Whether everything has been repaired and synced.
   [[nodiscard]] bool done() const { return step_ == Step::done; }
-  /// The peers seem to have no copies. It may still try again and again.
+  /// Whether no peer appears to have a usable copy. Retries may still continue.
   [[nodiscard]] bool is_stuck() const { return stuck_; }
   [[nodiscard]] Instant deadline() const;
 
@@ -64,14 +65,14 @@ class BlockRepair {
   PeerPoll poll_;
   bitcask::RangeReader reader_;
   u64 synced_by_ = 0;
-  // Batches. The last one is next.
+  // State for repairing log batches, which are processed from the back.
   std::vector<bitcask::BatchExtent> batches_;
   bitcask::DamagedBatch batch_;
   std::size_t attempt_ = 0;
   LogIndex wanted_;
-  // Or a record.
+  // State for repairing a single record.
   std::optional<bitcask::RecordLocation> place_;
-  std::size_t table_ = 0;  // in which its key is looked for next
+  std::size_t table_ = 0;  // next keydir table to search for the record's key
   std::vector<std::byte> key_;
   std::vector<std::byte> record_;
   SNOWFLK_STATE(step_, again_at_, rounds_, stuck_, poll_, reader_, synced_by_, batches_, batch_,

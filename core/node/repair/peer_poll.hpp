@@ -1,6 +1,6 @@
-// Puts a question to the peers, one at a time, so that only one of them sends a large answer.
+// Sends a request to one peer at a time, so that only one of them returns a large reply.
 //
-// The peer that has answered last is asked first. One that was silent is not asked again.
+// The peer that answered last is tried first. A peer that timed out is not tried again.
 #pragma once
 
 #include <utility>
@@ -10,7 +10,6 @@
 
 namespace snowflk::node {
 
-/// A copyable value.
 class PeerPoll {
  public:
   PeerPoll() = default;
@@ -18,13 +17,13 @@ class PeerPoll {
       : peers_(std::move(peers)), timeout_(timeout) {}
 
   [[nodiscard]] std::size_t size() const { return peers_.size(); }
-  /// There is a new question.
+  /// Starts a new request.
   void begin() { turn_to(at_, 0); }
-  /// The next question goes to this one of the peers first.
+  /// Tries the `nth` peer first for the next request.
   void prefer(std::size_t nth) { at_ = nth; }
-  /// The peer that was asked cannot help.
+  /// Moves on to the next peer, because the current one cannot help.
   void pass() { turn_to((at_ + 1) % size(), passed_ + 1); }
-  /// The peer to ask now. Nobody if the poll waits for a peer, or is_over().
+  /// Returns the peer to send to now, or NodeId{} while waiting or after all peers have been tried.
   NodeId due(Instant now, const Peers& streams) {
     if (now >= until_) silent_ |= 1U << at_;
     while (!is_over() && (silent_ >> at_ & 1U) != 0) pass();
@@ -51,7 +50,7 @@ class PeerPoll {
   Duration timeout_;
   std::size_t at_ = 0;
   std::size_t passed_ = 0;
-  u32 silent_ = 0;  // a bit for each peer
+  u32 silent_ = 0;  // bit mask of peers that timed out
   bool sent_ = false;
   Instant until_ = kNever;
   SNOWFLK_STATE(peers_, timeout_, at_, passed_, silent_, sent_, until_);

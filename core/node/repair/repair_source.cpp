@@ -30,7 +30,7 @@ std::optional<RepairSource::Answer> RepairSource::of_entry(NodeId peer, LogIndex
                                                            const raft::Log* log,
                                                            const bitcask::Store& store,
                                                            bitcask::Output out) {
-  SNOWFLK_ASSERT(index != LogIndex{});  // That index asks for a value.
+  SNOWFLK_ASSERT(index != LogIndex{});  // Index 0 denotes a request for a value.
   if (const bitcask::Survey* survey = store.survey()) {
     const auto batch = std::find_if(survey->batches.rbegin(), survey->batches.rend(),
                                     [&](const auto& extent) { return extent.has(index); });
@@ -68,7 +68,7 @@ std::nullopt_t RepairSource::read(Wanted wanted, bitcask::Output out) {
   return std::nullopt;
 }
 
-/// Puts what was read into data_. Nothing: it is damaged here too.
+/// Verifies the bytes read and stores them in `data_`. Returns nullopt if this copy is corrupt too.
 std::optional<bitcask::EntryRow> RepairSource::take_data(const Wanted& wanted) {
   SNOWFLK_ASSERT(!wanted.reader.busy());
   const Bytes bytes = wanted.reader.bytes();

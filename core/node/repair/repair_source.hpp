@@ -1,5 +1,5 @@
-// Finds the copies that damaged peers ask for (block_repair.hpp): in memory, in the log, or in what
-// is left of a log that is damaged itself.
+// Serves repair requests from corrupt peers (block_repair.hpp). The data comes from memory, from
+// the log, or from the intact parts of a corrupt log.
 #pragma once
 
 #include <optional>
@@ -13,7 +13,7 @@
 
 namespace snowflk::node {
 
-/// A copyable value. The data of a reply are borrowed until the next call.
+/// The data in a returned reply is valid until the next call.
 class RepairSource {
  public:
   struct Answer {
@@ -21,22 +21,23 @@ class RepairSource {
     wire::RepairReply reply;
   };
 
-  // Both return nothing if the disk must be read first. A peer has one question at a time.
-  /// `log`: null if the store has a survey instead.
+  // Both return nullopt if a disk read is needed first. A peer's new read replaces its pending one.
+  /// `log` may be null if this node is corrupt itself; the store's corruption scan is used instead.
   std::optional<Answer> of_entry(NodeId peer, LogIndex index, const raft::Log* log,
                                  const bitcask::Store& store, bitcask::Output out);
   std::optional<Answer> of_value(NodeId peer, const bitcask::Found& found, bitcask::Output out);
-  /// Sets `answer` if this read completes one. False: the read belongs to another part.
+  /// Sets `answer` if this read completes a request. Returns false if the read was issued
+  /// elsewhere.
   bool on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes,
                bitcask::Output out, std::optional<Answer>& answer);
 
  private:
   struct Wanted {
     NodeId peer{};
-    LogIndex index{};  // 0: a value
+    LogIndex index{};  // 0 if a value is requested
     bitcask::RecordLocation place{};
-    bitcask::EntryRow row{};                      // of an entry in the log
-    std::optional<bitcask::BatchExtent> batch{};  // of one in a damaged log
+    bitcask::EntryRow row{};                      // for an entry in an intact log
+    std::optional<bitcask::BatchExtent> batch{};  // for an entry in a corrupt log
     bitcask::RangeReader reader{};
     SNOWFLK_STATE(peer, index, place, row, batch, reader);
   };

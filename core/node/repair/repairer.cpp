@@ -16,7 +16,7 @@ void Repairer::cancel() {
 bool Repairer::can_repair(const Options& options, const Membership& membership,
                           const bitcask::Store& store) const {
   if (!options.repairs) return false;
-  // No peer can tell the node how it has voted.
+  // The node's own vote cannot be recovered from a peer.
   const bitcask::Rot* rot = store.rot();
   if (rot == nullptr || rot->rule == bitcask::rules::kTwoVotes) return false;
   return !block_repair_.is_stuck() || !membership.others().empty();
@@ -40,7 +40,7 @@ void Repairer::begin(const Context& context, Prng& random) {
   const Instant now = context.now;
   const bitcask::Rot* rot = context.store.rot();
   SNOWFLK_ASSERT(rot != nullptr);
-  // If the same place is damaged again after a repair, a rebuild into new files is tried first.
+  // If the same location is corrupt again after a repair, try a rebuild into new files first.
   const bool again = last_rot_ && last_rot_->file == rot->file && last_rot_->offset == rot->offset;
   last_rot_ = *rot;
   rebuild_ = {.token = random.next(), .ask_at = again ? now : kNever};
@@ -60,14 +60,14 @@ void Repairer::ask_for_rebuild(const Context& context, const Membership& members
   rebuild_.ask_at = context.now + context.options.election_timeout_min;
   const bitcask::Survey* survey = context.store.survey();
   SNOWFLK_ASSERT(survey != nullptr);
-  // A new directory may not have stored yet that it must not vote up to lost_votes().
+  // A replacement directory may not yet have persisted the term from lost_votes().
   const bool unstored = survey->meta.term == Term{} ||
                         (directories.is_reused() && survey->meta.term < directories.lost_votes());
   const Term term = unstored ? directories.lost_votes().next() : survey->meta.term;
   const wire::Rebuild request{.token = rebuild_.token,
                               .last_term = term,
                               .members = wire::members_hash(context.options.voters)};
-  // The leader may be a node that this one does not know as a member.
+  // Ask all connected peers: the leader may be missing from this node's member list.
   context.peers().for_each_connected([&](NodeId peer) { context.send(peer, request); });
 }
 
@@ -105,8 +105,8 @@ void Repairer::on_request(const Context& context, NodeId from, const wire::Repai
   if (copy) context.send(copy->to, copy->reply);
 }
 
-/// A node that finds damage is out until it is repaired. So it scrubs only while the cluster can do
-/// without it: the others are a majority, all are there, and none is damaged.
+/// Finding corruption takes a node out of service, so it scrubs only while the cluster can spare
+/// it: the other voters form a majority, are all connected, and none is corrupt.
 void Repairer::on_damaged_peer(const Context& context, NodeId peer) {
   if (context.members.has(peer)) pause_scrub(context);
 }
@@ -114,7 +114,7 @@ void Repairer::on_damaged_peer(const Context& context, NodeId peer) {
 void Repairer::pause_scrub(const Context& context) {
   const Options& options = context.options;
   if (!options.repairs || options.scrub_interval == Duration{0}) return;
-  // Only members of minor 5 can become more.
+  // Before protocol version 5 a cluster cannot grow, so it will never be able to spare this node.
   if (!audits(options) && !context.members.can_spare(options.self)) return;
   scrub_.pause(context.now + std::max(options.scrub_interval, options.election_timeout_max * 2));
 }

@@ -1,8 +1,8 @@
-// Finds damage and repairs it from the peers. Helps peers with theirs.
+// Scrubs for corruption, repairs it from peers, and serves the peers' repair requests.
 //
-// A damaged node takes no part in Raft. It waits for its disk, surveys its directory, and restores
-// what it can (block_repair.hpp). If that fails, it asks for a snapshot (rebuild.hpp). Then it
-// starts again.
+// Corrupt entries may be committed, so a node never truncates them. Instead it leaves Raft, waits
+// for pending disk operations, scans its directory and repairs in place what it can
+// (block_repair.hpp). If that fails, it requests a snapshot (rebuild.hpp). Then it reruns recovery.
 #pragma once
 
 #include <optional>
@@ -17,52 +17,52 @@
 
 namespace snowflk::node {
 
-/// A copyable value.
 class Repairer {
  public:
-  /// Forgets the work on files that was under way. REQUIRES: the disk has ended it.
+  /// Cancels the repair and the scrub. REQUIRES: no disk operation is in flight.
   void cancel();
-  /// The damaged files are about to be replaced.
+  /// Cancels in-place repair, because a snapshot is about to replace the corrupt files.
   void give_up_files() { block_repair_ = BlockRepair{}; }
 
   // ---- The damaged node ----------------------------------------------------------------------
 
-  /// Whether the damage for which the store refuses can be repaired.
+  /// Whether the corruption that the store reported may be repairable.
   [[nodiscard]] bool can_repair(const Options& options, const Membership& membership,
                                 const bitcask::Store& store) const;
-  /// Asks the peers for what is damaged. Returns whether all is restored. REQUIRES: the store has a
-  /// survey.
+  /// Requests the corrupt data from peers. Returns true once everything is repaired.
+  /// REQUIRES: the store has finished its corruption scan.
   [[nodiscard]] bool go_on(const Context& context, const Membership& membership, Prng& random);
-  /// Whether it waits for what peers send.
+  /// Whether a repair has started, so that replies from peers are expected.
   [[nodiscard]] bool has_begun() const { return block_repair_.has_begun(); }
-  /// Whether it has begun, and not all is restored.
+  /// Whether a repair has started and not yet finished.
   [[nodiscard]] bool is_under_way() const { return has_begun() && !block_repair_.done(); }
   void on_reply(const Context& context, NodeId from, const wire::RepairReply& reply);
   void on_reply(const wire::RebuildReply& reply) { rebuild_.hear(reply); }
-  /// Whether a snapshot up to `end` keeps all promises of the damaged log.
+  /// Whether a snapshot up to `end` is at least as up-to-date as the corrupt log.
   [[nodiscard]] bool accepts(const LogEnd& end) const { return rebuild_.accepts(end); }
-  /// The same for a part of a snapshot. Notes its sender's term, in which it is answered.
+  /// Like accepts(), for a snapshot chunk. Also records the sender's term for use in replies.
   bool accepts_part(const wire::InstallSnapshot& part);
   [[nodiscard]] Term sender_term() const { return rebuild_.sender_term; }
-  /// REQUIRES: is_under_way().
+  /// When to poll the repair again. REQUIRES: `is_under_way()`.
   [[nodiscard]] Instant deadline() const {
     return std::min(block_repair_.deadline(), rebuild_.ask_at);
   }
-  /// The log lane is done up to `up_to`.
+  /// Handles the completion of log disk operations up to sequence number `up_to`.
   void on_done(const Context& context, u64 up_to) { block_repair_.on_done(up_to, context.out()); }
 
-  /// The node gives up its data for room (installer.hpp), and the store refuses from now on.
+  /// Starts deleting the node's data to free space (installer.hpp), and takes the store out of
+  /// service.
   void begin_drop(const Context& context);
   [[nodiscard]] bitcask::DataDrop& data_drop() { return data_drop_; }
   [[nodiscard]] bool is_dropping() const { return data_drop_.active(); }
 
   // ---- Any node ------------------------------------------------------------------------------
 
-  /// A damaged peer asks for a copy.
+  /// Serves a corrupt peer's request for an entry or value.
   void on_request(const Context& context, NodeId from, const wire::Repair& request);
-  /// The scrub begins after its interval.
+  /// Postpones scrubbing by one scrub interval.
   void pause_scrub(const Context& context);
-  /// `peer` is damaged. If it is a member, the scrub pauses.
+  /// Postpones scrubbing if the corrupt `peer` is a member.
   void on_damaged_peer(const Context& context, NodeId peer);
   void scrub(const Context& context, const Membership& membership);
   [[nodiscard]] Instant scrub_deadline() const { return scrub_.deadline(); }
@@ -77,7 +77,7 @@ class Repairer {
 
   BlockRepair block_repair_;
   Rebuild rebuild_;
-  std::optional<bitcask::Rot> last_rot_;  // for which a repair began
+  std::optional<bitcask::Rot> last_rot_;  // the corruption that triggered the last repair
   bitcask::DataDrop data_drop_;
   RepairSource source_;
   bitcask::Scrub scrub_;

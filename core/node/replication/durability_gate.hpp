@@ -1,12 +1,12 @@
 // This gate enforces a rule of Figure 2 of the Raft paper: persistent state is "updated on stable
 // storage before responding to RPCs".
 //
-// A message that depends on persistent state waits here until every earlier change is durable. Such
-// messages are votes, replies to appends, and the node's own vote and match index. Raft marks them,
-// so no other part needs to know which they are.
+// A message that depends on persistent state waits here until every earlier write is durable. This
+// applies to votes, AppendEntries replies, and the node's own vote and match index. Raft tags these
+// messages, so no other component needs to know which they are.
 //
-// Changes are numbered by the store's tickets, which are never used twice. So if an entry was
-// overwritten, the completion of the old write does not count for the new one.
+// Writes are identified by the store's tickets, which are sequence numbers that are never reused.
+// If an entry is overwritten, completion of the old write is thus not mistaken for the new one.
 #pragma once
 
 #include "core/base/ring.hpp"
@@ -23,7 +23,8 @@ class DurabilityGate {
     held_.push_back(Held{.ticket = ticket, .message = message});
   }
 
-  /// Whether the first message may leave, when all changes up to `durable_ticket` are durable.
+  /// Whether the first message may be sent, given that all writes up to `durable_ticket` are
+  /// durable.
   [[nodiscard]] bool open(u64 durable_ticket) const {
     return !held_.empty() && held_.front().ticket <= durable_ticket;
   }

@@ -7,10 +7,10 @@
 namespace snowflk::node {
 namespace {
 
-/// A smaller lead of the log's time can come from the delays of readings.
+/// Smaller differences between log time and the majority's time may be due to message delays.
 constexpr i64 kLeadMs = 1000;
 
-/// Other requests wait behind a command that waits, so it waits for no larger lag.
+/// The largest clock lag that a command waits out. Bounded because it blocks later requests.
 i64 lag_ms_max(const Context& context) {
   return context.options.election_timeout_min.value / milliseconds(1).value;
 }
@@ -35,7 +35,8 @@ void LogClock::follow_majority(const Context& context, const Versions& versions)
   auto agreed = voters_.earliest(context, versions);
   const bool probes = context.options.version >= wire::ClockProbe::kSince;
   if (probes && agreed && agreed->value - present(context).value > kLeadMs) {
-    // One clock may have been corrected just before another one went wrong.
+    // Confirm a large jump with fresh readings. Otherwise two clocks that were wrong at different
+    // times could form a majority.
     if (context.now >= confirms_until_) {
       confirms_until_ = context.now + context.options.election_timeout_max;
       voters_.forget_before(context.now - context.options.heartbeat_interval / 2);
@@ -56,7 +57,7 @@ void LogClock::follow_majority(const Context& context, const Versions& versions)
   }
 }
 
-// A client counts a span from its request. So a wait for the lag is as good as no lag.
+// A client measures a TTL from its request, so delaying the command by the lag cancels the lag.
 std::optional<Duration> LogClock::wait_for_span(const Context& context, const Versions& versions,
                                                 Instant came, i64 spare_ms) {
   SNOWFLK_ASSERT(is_set(context) && came <= context.now);

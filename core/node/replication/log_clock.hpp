@@ -1,56 +1,57 @@
-// The clock by which a leader stamps its entries (docs/adr/0022).
+// The clock that a leader uses to timestamp log entries (docs/adr/0022).
 //
-// It runs on from the last stamp of the log at the pace of the monotonic clock. It jumps only
-// forward, and only to a time that the wall clocks of a majority have reached.
+// It advances from the log's last timestamp at the rate of the monotonic clock. It only jumps
+// forward, and only to a time that a majority's wall clocks have reached, so a minority of wrong
+// clocks cannot expire keys early.
 #pragma once
 
 #include "core/node/replication/voter_clocks.hpp"
 
 namespace snowflk::node {
 
-/// A copyable value.
 class LogClock {
  public:
-  /// `stamp`: that of the snapshot.
+  /// `stamp` is the snapshot's timestamp.
   void start(Instant now, WallTime stamp) {
     first_stamp_ = stamp;
     on_entry(now, stamp);
   }
-  /// An entry with this stamp is now the last of the log. It may have replaced later stamps.
+  /// Records the timestamp of the new last entry. After a truncation it may be lower than before.
   void on_entry(Instant now, WallTime stamp) {
     last_stamp_ = base_ = stamp;
     base_at_ = now;
   }
-  /// A voter has connected, so commands wait for its clock again.
+  /// Called when a voter connects. Commands with a TTL then wait for its clock instead of failing.
   void expect_reading() { unsure_since_ = kNever; }
-  /// A reading is about to come.
+  /// For recording a new clock reading. Invalidates the cached majority time.
   [[nodiscard]] VoterClocks& voters() {
     followed_at_ = {};
     return voters_;
   }
-  /// Sends the wall clock ahead of a vote, so that a new leader need not ask for it.
+  /// Sends the local wall clock time along with a vote, so that a new leader need not request it.
   static void tell(const Context& context, const Versions& versions, NodeId to);
-  /// A leader follows the wall clocks of the voters, and asks for them if that is due.
+  /// On the leader, advances to the majority's time and periodically requests new clock readings.
   void go_on(const Context& context, const Versions& versions);
-  /// Returns the stamp of a new entry.
+  /// Returns the timestamp for a new entry.
   WallTime stamp(const Context& context, const Versions& versions);
 
-  /// Whether this leader has heard the clocks of a majority. Until then its time may be far behind.
+  /// Whether the leader has clock readings from a majority. Until then its time may be far behind.
   [[nodiscard]] bool is_set(const Context& context) const {
     return !asks_voters(context) || set_in_ == context.term();
   }
   [[nodiscard]] WallTime present(const Context& context) const;
   [[nodiscard]] WallTime last_stamp() const { return last_stamp_; }
-  /// The stamp of the last applied entry.
+  /// The timestamp of the last applied entry.
   [[nodiscard]] WallTime applied_stamp(const Context& context) const {
     return std::max(first_stamp_, context.records().deadlines().time());
   }
-  /// Whether the next leader could not get this leader's time from the wall clocks.
+  /// Whether log time is ahead of the majority's wall clocks, so a new leader could not derive it
+  /// from them.
   [[nodiscard]] bool is_ahead() const { return is_ahead_; }
 
-  /// The time may lag, and a jump would then shorten a span that begins now. Returns how long a
-  /// command that came at `came` must still wait, so that its span loses at most `spare_ms`.
-  /// Nothing: the clocks have been too far apart for a while.
+  /// Log time may lag, and catching up would shorten a TTL that starts now. Returns how much longer
+  /// a command that arrived at `came` must wait so that its TTL loses at most `spare_ms`. Returns
+  /// nullopt if the clocks have been too far apart for too long.
   [[nodiscard]] std::optional<Duration> wait_for_span(const Context& context,
                                                       const Versions& versions, Instant came,
                                                       i64 spare_ms);
@@ -67,12 +68,12 @@ class LogClock {
   VoterClocks voters_;
   WallTime first_stamp_;
   WallTime last_stamp_;
-  WallTime base_;  // the time at base_at_
+  WallTime base_;  // log time at `base_at_`
   Instant base_at_;
   Term set_in_;
-  WallTime followed_at_;           // by this node's wall clock
-  Instant unsure_since_ = kNever;  // Since then, the lag has been too large to wait for.
-  Instant confirms_until_;  // Until then, it asks often, because a far jump needs new readings.
+  WallTime followed_at_;           // local wall time when the majority time was last computed
+  Instant unsure_since_ = kNever;  // when the lag became too large to wait out
+  Instant confirms_until_;         // poll clocks more often until then, to confirm a large jump
   bool is_ahead_ = false;
   SNOWFLK_STATE(voters_, first_stamp_, last_stamp_, base_, base_at_, set_in_, followed_at_,
                 unsure_since_, confirms_until_, is_ahead_);

@@ -1,4 +1,4 @@
-// Gathers the payloads of messages that wait.
+// Loads the payloads of queued AppendEntries messages.
 #include "core/node/replication/pending_sends.hpp"
 
 #include <algorithm>

@@ -1,8 +1,8 @@
-// Appends to peers that wait until their entries are read back from the log on disk.
+// Outgoing AppendEntries messages that wait for their payloads to be read from disk.
 //
-// Raft does not know which entries are still in memory. A message that needs others is sent
-// unchanged once they have been read, even in a later term: its receiver sees a slow network. If
-// the log is truncated before that, the message is dropped: its receiver sees a lost message.
+// Raft does not know which entries are cached. A message with uncached entries is sent unchanged
+// once they have been read, even in a later term; to the receiver this looks like network delay. If
+// the log is truncated first, the message is dropped, which looks like packet loss.
 #pragma once
 
 #include <vector>
@@ -17,12 +17,12 @@ namespace snowflk::node {
 
 class PendingSends {
  public:
-  /// Begins to gather the payloads of `message`, whose rows are `rows`: copies those in memory and
-  /// asks the disk for the others. Drops the message if kPendingSendsMax already wait for the peer.
+  /// Queues `message`, whose entry metadata is `rows`. Copies cached payloads and starts reads for
+  /// the rest. Drops the message if `pending_sends_max` messages are already queued for the peer.
   void add(NodeId to, const raft::AppendEntries& message, std::span<const wire::Entry> rows,
            const bitcask::Store& store, bitcask::Output out);
 
-  /// Takes the result of a disk read. Returns not_mine for a read that belongs to another part.
+  /// Handles a completed disk read. Returns `not_mine` if another component issued it.
   /// Calls send(to, message, entries) for the message that it completes.
   template <class Send>
   bitcask::ReadStatus on_read(bitcask::DiskReadId id,
@@ -33,14 +33,14 @@ class PendingSends {
     const bitcask::ReadStatus fetched = fill(waiting_[at], id, bytes, store, out);
     const bool complete = waiting_[at].wanted.empty();
     if (complete) send(waiting_[at].to, waiting_[at].message, entries(at));
-    // A message with an unreadable entry is not sent at all. The follower refuses the next
+    // A message with an unreadable entry is not sent at all. The follower rejects the next
     // heartbeat, and the leader sends the entries again.
     if (complete || fetched != bitcask::ReadStatus::taken) {
       waiting_.erase(waiting_.begin() + static_cast<std::ptrdiff_t>(at));
     }
     return fetched;
   }
-  /// The place of the rot. REQUIRES: on_read returned rot.
+  /// The location of the corrupt record. REQUIRES: on_read() reported corruption.
   [[nodiscard]] const bitcask::RecordLocation& rotten() const { return rotten_; }
 
   void clear() { waiting_.clear(); }
@@ -55,7 +55,7 @@ class PendingSends {
   struct Waiting {
     NodeId to;
     raft::AppendEntries message;
-    std::vector<wire::Entry> rows;  // entries() sets the payloads when all are there
+    std::vector<wire::Entry> rows;  // entries() fills in the payloads once all are loaded
     std::vector<std::byte> payloads;
     std::vector<Wanted> wanted;
     SNOWFLK_STATE(to, message, rows, payloads, wanted);

@@ -26,12 +26,12 @@ std::span<const raft::ReadOutcome> Replicator::carry_out(const Context& context,
                                                          const wire::AppendEntriesView* view) {
   SNOWFLK_ASSERT(context.phase == Phase::running);
   bitcask::Store& store = context.store;
-  // Changes come first, in this order. Messages that depend on them wait until all are durable.
+  // Issue the writes first, in this order, so that gated messages wait for all of them.
   store_hard_state(context);
   if (raft_output_.truncated_from != LogIndex{}) {
     store.truncate(raft_output_.truncated_from);
     membership.versions().truncated(raft_output_.truncated_from);
-    pending_sends_.clear();  // They may carry entries that are gone.
+    pending_sends_.clear();  // They may refer to truncated entries.
   }
   if (raft_output_.stored.count > 0) {
     SNOWFLK_ASSERT(view != nullptr);
@@ -57,7 +57,7 @@ std::span<const raft::ReadOutcome> Replicator::carry_out(const Context& context,
   }
   for (const raft::Outgoing& message : raft_output_.messages) {
     if (message.gate == raft::Gate::durable) {
-      // A peer asks again, as it does after a lost message.
+      // Drop replies if too many are held. The peer retries, as after a lost message.
       const bool answers = std::holds_alternative<raft::AppendEntriesReply>(message.message) ||
                            std::holds_alternative<raft::RequestVoteReply>(message.message);
       const bool is_crowded = answers && gate_.size() >= context.options.bounds.held_answers_max;
@@ -169,8 +169,8 @@ void Replicator::transmit(const Context& context, const Membership& membership,
   if (!membership.versions().refuses(message.to)) transmit_entries(context, message.to, *append);
 }
 
-/// Joins the rows of Raft's log with their payloads. If some are no longer in memory, the message
-/// waits until the disk has delivered them.
+/// Attaches payloads to Raft's entry metadata and sends the message. If some are not cached, the
+/// message is queued until they have been read from disk.
 void Replicator::transmit_entries(const Context& context, NodeId to,
                                   const raft::AppendEntries& message) {
   SNOWFLK_ASSERT(to != context.options.self);

@@ -1,4 +1,8 @@
-// Stores and sends what Raft has decided, or holds it back until it is durable.
+// Executes Raft's output: persists the hard state and entries, and sends messages.
+//
+// Raft sees only entry metadata, so payloads and timestamps are attached here. Messages that depend
+// on persistent state wait in the `DurabilityGate`. A leader's AppendEntries do not, so it writes
+// to its own disk in parallel with replication.
 #pragma once
 
 #include <span>
@@ -12,47 +16,46 @@
 
 namespace snowflk::node {
 
-/// A copyable value.
 class Replicator {
  public:
-  /// Continues from what the store has recovered, and stores what Raft has changed of that.
-  /// `stamp`: that of the snapshot.
+  /// Initialises from the recovered state, and persists Raft's hard state if it differs. `stamp` is
+  /// the snapshot's timestamp.
   void start(const Context& context, WallTime stamp);
-  /// Drops all messages that wait, because the node has left Raft.
+  /// Drops all queued messages. Called when the node leaves Raft.
   void cancel();
-  /// Drops the messages that wait for entries, because entries have left the log.
+  /// Drops the messages that wait for payload reads. Called after log compaction.
   void forget_pending_sends() { pending_sends_.clear(); }
 
-  /// Each call of Raft writes here. carry_out() follows it.
+  /// The output buffer to pass to Raft. Every such call must be followed by `carry_out()`.
   [[nodiscard]] raft::Output& raft_output() { return raft_output_; }
-  /// `view`: the AppendEntries that Raft was given, if any. Returns what has become of reads, which
-  /// is borrowed until the next call.
+  /// Executes and clears Raft's output. `view` is the AppendEntries that Raft just processed, if
+  /// any. Returns the ReadIndex results, valid until the next call.
   [[nodiscard]] std::span<const raft::ReadOutcome> carry_out(
       const Context& context, Membership& membership,
       const wire::AppendEntriesView* view = nullptr);
 
-  /// Gives the message to Raft. If not `takes_entries`, it still counts as a heartbeat with a
-  /// consistency check, and the leader sends the entries again.
+  /// Passes an AppendEntries to Raft. If `takes_entries` is false, the entries are stripped: the
+  /// message acts as a heartbeat, and the leader resends them later.
   void on_append_entries(Instant now, raft::Raft& raft, const Membership& membership, NodeId from,
                          const wire::AppendEntriesView& view, bool takes_entries);
   /// Appends an entry, and returns its index. REQUIRES: the node leads.
   LogIndex propose(const Context& context, raft::Raft& raft, Membership& membership,
                    raft::EntryKind kind, Bytes payload);
-  /// From now on, proposals are not sent. Otherwise the first few of many would each take one of
-  /// the messages that may be in flight, and the others would wait for a follower's sync.
+  /// Starts batching proposals instead of sending each one. Otherwise the first few of a burst
+  /// would fill the in-flight window, and the rest would wait for a follower's fsync.
   void gather() { gathers_ = true; }
-  /// Ends that. Returns whether Raft has proposals to send.
+  /// Stops batching. Returns whether Raft has unsent proposals.
   [[nodiscard]] bool end_gathering() {
     gathers_ = false;
     return std::exchange(has_unsent_, false);
   }
 
-  /// Whether a message has waited for changes that are durable now.
+  /// Whether a held message can be sent because the writes that it depends on are durable.
   [[nodiscard]] bool has_durable_message(const bitcask::Store& store) const {
     return gate_.open(store.durable_ticket());
   }
-  /// Sends that message. One to the node itself (its own vote, its own match index) goes straight
-  /// to Raft; then it returns true.
+  /// Sends the first held message. Returns true if it was addressed to this node (its own vote or
+  /// match index) and was delivered directly to Raft.
   [[nodiscard]] bool release_message(const Context& context, raft::Raft& raft,
                                      const Membership& membership);
 
@@ -63,7 +66,7 @@ class Replicator {
     // The store has Raft's term, vote and entries: in memory, in flight or durable.
     SNOWFLK_ASSERT(stored_hard_state_ == context.raft->hard_state());
     SNOWFLK_ASSERT(context.store.last_index() == context.raft->log().last_index());
-    // All that Raft has decided was carried out.
+    // All of Raft's output has been processed.
     SNOWFLK_ASSERT(raft_output_.messages.empty() && raft_output_.events.empty());
   }
 
@@ -81,7 +84,7 @@ class Replicator {
   PendingSends pending_sends_;
   bool gathers_ = false;
   bool has_unsent_ = false;
-  // These are reused from call to call.
+  // Scratch buffers, reused across calls.
   raft::Output raft_output_;
   decltype(raft::Output::reads) reads_;
   std::vector<raft::EntryInfo> entry_infos_;

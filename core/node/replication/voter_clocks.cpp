@@ -7,8 +7,8 @@
 namespace snowflk::node {
 namespace {
 
-/// A leader asks for the clocks once in so many heartbeats. A reading counts for twice that time,
-/// so clocks that were wrong one after the other make no majority.
+/// The clock polling interval, in heartbeats. A reading expires after two intervals, so clocks that
+/// were wrong at different times cannot form a majority.
 constexpr i64 kHeartbeatsPerReading = 20;
 
 void send_clock(const Context& context, NodeId to, const wire::Message& message) {
@@ -36,7 +36,7 @@ void VoterClocks::on_probe(const Context& context, NodeId from, const wire::Cloc
   if (probe.asks) {
     return send_clock(context, from, wire::ClockProbe{probe.term, probe.asked, context.wall});
   }
-  // An earlier incarnation had another monotonic clock, and led another term.
+  // Ignore replies from other terms: they may refer to the monotonic clock from before a restart.
   if (!context.leads() || probe.term != context.term() || probe.asked > context.now) return;
   keep(context, from, {.time = probe.wall, .asked = probe.asked, .came = context.now});
 }
@@ -69,7 +69,7 @@ void VoterClocks::ask(const Context& context, const Versions& versions, bool hur
 
 std::optional<VoterClocks::Heard> VoterClocks::of(const Context& context, const Versions& versions,
                                                   NodeId voter) const {
-  // A member of an earlier version tells no time, and trusts its leader's.
+  // Older versions do not report their clocks, and are assumed to agree with the leader.
   const u16 version = versions.of(voter);
   const bool trusts =
       version != 0 && version < wire::ClockReading::kSince && !versions.refuses(voter);
@@ -78,7 +78,7 @@ std::optional<VoterClocks::Heard> VoterClocks::of(const Context& context, const 
   const auto found = heard_.find(voter);
   if (found == heard_.end() || context.now - found->second.came > age_max) return std::nullopt;
   Heard heard = found->second;
-  if (!can_probe(context, versions, voter)) heard.asked = heard.came;  // Nothing better is known.
+  if (!can_probe(context, versions, voter)) heard.asked = heard.came;  // Round trip unknown.
   return heard;
 }
 

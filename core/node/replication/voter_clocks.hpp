@@ -1,4 +1,4 @@
-// What a leader knows of the wall clocks of the voters.
+// The leader's estimates of the voters' wall clocks.
 #pragma once
 
 #include <map>
@@ -9,31 +9,32 @@
 
 namespace snowflk::node {
 
-/// The wall time `passed` after `time`.
+/// Returns `time` + `passed`, with `time` clamped to prevent overflow.
 WallTime later_by(WallTime time, Duration passed);
 
-/// A copyable value.
 class VoterClocks {
  public:
   void on_reading(const Context& context, NodeId from, const wire::ClockReading& reading);
   void on_probe(const Context& context, NodeId from, const wire::ClockProbe& probe);
   static void tell(const Context& context, NodeId to);
-  /// Forgets the readings that came before `time`.
+  /// Discards the readings received before `time`.
   void forget_before(Instant time) {
     std::erase_if(heard_, [&](const auto& one) { return one.second.came < time; });
   }
-  /// Asks all members for their clocks, unless it has lately.
+  /// Requests clock readings from all members. Rate-limited; `hurries` shortens the interval.
   void ask(const Context& context, const Versions& versions, bool hurries);
 
-  /// The latest time that a majority has surely reached. Nothing if no majority was heard lately.
+  /// A lower bound on the time that a majority has reached, or nullopt without recent readings from
+  /// a majority.
   [[nodiscard]] std::optional<WallTime> earliest(const Context& context,
                                                  const Versions& versions) const;
-  /// The latest time that a majority may have reached. Any time is possible for a voter that was
-  /// not heard, so the result may be INT64_MAX.
+  /// An upper bound on the time that a majority has reached. A voter without a reading could have
+  /// any time, so the result may be INT64_MAX.
   [[nodiscard]] WallTime latest(const Context& context, const Versions& versions) const;
 
  private:
-  /// The voter has read `time` between `asked` and `came`.
+  /// A clock reading. The voter sampled `time` between the request (`asked`) and the reply
+  /// (`came`).
   struct Heard {
     WallTime time;
     std::optional<Instant> asked;

@@ -1,17 +1,19 @@
-// Validates a request, and decides what becomes of it.
+// Admission control: validates a request, then queues, proposes, forwards or rejects it.
 #include "core/base/assert.hpp"
 #include "core/node/requests/requests.hpp"
 
 namespace snowflk::node {
 namespace {
 
-/// Whether a full disk refuses the command. Deletions and other members may be the way out.
+/// Whether the command is rejected on a full disk. Deletions, membership changes and admin commands
+/// are allowed, because they may resolve the shortage.
 bool needs_room(const machine::CommandInfo& judged) {
   if (judged.of_node) return judged.of_node->op == machine::NodeOp::open_session;
   return !judged.frees && !judged.order;
 }
 
-/// A command that earlier versions knew in another form keeps working while a cluster is upgraded.
+/// Re-encodes `command` for an older protocol version, so that it keeps working during a rolling
+/// upgrade. Returns an empty vector if no conversion applies.
 std::vector<std::byte> older_form_of(const Requests::Lent& lent, Bytes command) {
   const Context& context = lent.context;
   const Versions& versions = lent.membership.versions();
@@ -42,13 +44,13 @@ Requests::Admitted Requests::admit(const Lent& lent, const Origin& origin, Bytes
   };
   if (context.phase == Phase::booting) return fail(NodeError::loading);
   if (context.phase == Phase::waiting) return Admitted::wait;
-  // The error names the reason, because an operator sees the clients' errors first.
+  // Include the reason, because client errors are often the first thing an operator sees.
   if (context.phase == Phase::refusing) {
     return refuse("MISCONF " + std::string{lent.refusing_reason});
   }
   if (lent.stopping) return fail(NodeError::no_leader);
   if (lent.membership.directories().is_removed()) {
-    // A peer asks the next leader instead.
+    // `no_leader` makes a forwarding peer retry with the next leader.
     return origin.kind == Origin::Kind::peer ? fail(NodeError::no_leader)
                                              : refuse(machine::kRemovedText);
   }
@@ -66,7 +68,7 @@ Requests::Admitted Requests::admit(const Lent& lent, const Origin& origin, Bytes
     return is_new ? refuse("ERR unknown command") : fail(NodeError::malformed);
   }
   if (const auto held = hold_for_type(lent, origin, command, judged)) return *held;
-  // Only a leader can tell the time. Under earlier versions, no key has a deadline.
+  // Only the leader knows the current log time. Older protocol versions have no key expiry.
   if (judged.needs_time && lent.membership.uses(*context.raft, wire::ClockReading::kSince)) {
     return admit_timed_read(lent, origin, command, judged);
   }
@@ -110,14 +112,15 @@ Requests::Admitted Requests::admit_as_leader(const Lent& lent, const Origin& ori
   if (judged.order && judged.order->kind == Kind::give_up) {
     const auto why = membership.why_not_given_up(context.options.version, *judged.order);
     if (why) return refuse(*why);
-    // The first entry carries the order out, so nothing may hold up the second one.
+    // The version entry does the work and the command entry yields the reply. Check for space
+    // first, so that both are appended together.
     if (const auto held = hold_for_room(lent, origin, command)) return *held;
     propose_version(lent, context.options.version);
     propose(lent, origin, raft::EntryKind::command, command);
     return Admitted::done;
   }
   if (!membership.uses(*context.raft, judged.since)) {
-    // If no member is too old, the entry that begins the version is on its way.
+    // If all members support the version, its activation is about to commit.
     if (membership.versions().common() >= judged.since) return Admitted::wait;
     return refuse(membership.why_too_new(context.options.self, judged));
   }
@@ -125,7 +128,7 @@ Requests::Admitted Requests::admit_as_leader(const Lent& lent, const Origin& ori
   if (replaces && !membership.can_replace(*judged.order)) {
     return refuse("ERR no refused member shows this directory");
   }
-  // The lost directory may have promised not to vote, and the new one does not know of that.
+  // The lost directory may have granted a lease that its replacement would not honour.
   if (replaces) lent.raft->end_lease();
   if (judged.of_node) return admit_of_node(lent, origin, command, *judged.of_node);
   if (const auto held = hold_for_clocks(lent, origin, judged)) return *held;
@@ -135,7 +138,7 @@ Requests::Admitted Requests::admit_as_leader(const Lent& lent, const Origin& ori
   return admit_write(lent, origin, command);
 }
 
-/// Nothing: the write may be logged, as far as the values of `keys` are concerned.
+/// Checks that the values of `keys` are readable. Returns nullopt if the write may proceed.
 std::optional<Requests::Admitted> Requests::check_values(const Context& context,
                                                          const Origin& origin,
                                                          std::span<const Bytes> keys) {
@@ -147,7 +150,7 @@ std::optional<Requests::Admitted> Requests::check_values(const Context& context,
   std::vector<bitcask::RecordLocation> places;
   for (const Bytes key : keys) {
     const bitcask::Found found = context.records().find(key);
-    // Cached values are read with the others, which might push them out of the cache.
+    // Include cached values, because reading the others might evict them.
     if (found.location == bitcask::RecordLocation{}) continue;
     if (found.location != bitcask::kDamageMark && !context.serves_with_damage()) continue;
     places.push_back(found.location);
@@ -165,7 +168,7 @@ std::optional<Requests::Admitted> Requests::check_values(const Context& context,
   return Admitted::done;
 }
 
-/// Nothing: the log can take the write now.
+/// Applies backpressure. Returns nullopt if the write can be appended now.
 std::optional<Requests::Admitted> Requests::hold_for_room(const Lent& lent, const Origin& origin,
                                                           Bytes command) {
   const Context& context = lent.context;
@@ -200,7 +203,7 @@ void Requests::propose(const Lent& lent, const Origin& origin, raft::EntryKind k
               lent.replicator.propose(lent.context, *lent.raft, lent.membership, kind, payload));
 }
 
-/// Raft has just appended the entry at `index` for `origin`.
+/// Registers `origin` as waiting for the entry that Raft has just appended at `index`.
 void Requests::await_entry(const Lent& lent, const Origin& origin, LogIndex index) {
   const Context& context = lent.context;
   SNOWFLK_ASSERT(index <= context.raft->log().last_index());

@@ -1,4 +1,4 @@
-// A follower forwards the writes of its clients to the leader.
+// Forwards client writes from a follower to the leader.
 #include <algorithm>
 
 #include "core/base/assert.hpp"
@@ -7,8 +7,8 @@
 
 namespace snowflk::node {
 
-/// The command then waits in forwards_ for the leader's answer, or until its outcome counts as
-/// unknown. It is sent again only if the other node has refused it.
+/// Sends the command to the leader and tracks it in `forwards_` until it is answered or its outcome
+/// is declared unknown. It is resent only after a definite rejection.
 Requests::Admitted Requests::forward(const Lent& lent, const Origin& origin, Bytes command,
                                      const machine::CommandInfo& judged) {
   const Context& context = lent.context;
@@ -35,8 +35,8 @@ Requests::Admitted Requests::forward(const Lent& lent, const Origin& origin, Byt
   return Admitted::done;
 }
 
-/// The write is never forwarded a second time. A leader without room lets it wait. A node that does
-/// not lead refuses it, so the peer knows that nothing has happened.
+/// Commands are forwarded at most one hop. A leader without log space queues the command. A
+/// non-leader rejects it, which tells the peer that it was not executed.
 void Requests::on_forward(const Lent& lent, NodeId from, const wire::Forward& forward) {
   const Context& context = lent.context;
   SNOWFLK_ASSERT(context.phase == Phase::running);
@@ -53,8 +53,7 @@ void Requests::on_forward_reply(const Context& context, NodeId from,
                                 const wire::ForwardReply& reply) {
   SNOWFLK_ASSERT(from != context.options.self);
   SNOWFLK_MAYBE(context.raft && context.now >= context.raft->deadline());
-  // It may be that no client waits for it: it was answered already, or asked an earlier
-  // incarnation.
+  // No client may be waiting: the request has already been answered, or predates a restart.
   const Forwarded* forwarded = forwards_.find(from, ForwardId{reply.id});
   if (forwarded == nullptr) return;
   const auto read = machine::decode_reply(reply.reply);
@@ -75,7 +74,7 @@ void Requests::on_forward_reply(const Context& context, NodeId from,
   if (!read) {
     context.answer(origin, machine::NodeError::outcome_unknown);
   } else if (is_malformed) {
-    // This node has checked the command, so the other one is too old for it.
+    // The command was valid here, so the leader's version must be too old for it.
     context.refuse(origin, "ERR the leader is too old for this command: upgrade it");
   } else {
     context.answer(origin, reply.reply);
@@ -87,9 +86,9 @@ void Requests::on_peer_down(const Context& context, const PeerDown& input) {
                    [&](const Forwarded& forwarded) { give_up_forward(context, forwarded); });
 }
 
-/// The command gets no answer from a leader.
+/// Fails a forwarded command for which no result will arrive.
 void Requests::give_up_forward(const Context& context, const Forwarded& forwarded) {
-  SNOWFLK_ASSERT(forwarded.origin.kind != Origin::Kind::peer);  // A command is forwarded only once.
+  SNOWFLK_ASSERT(forwarded.origin.kind != Origin::Kind::peer);  // At most one hop.
   context.answer(forwarded.origin, forwarded.refused ? machine::NodeError::no_leader
                                                      : machine::NodeError::outcome_unknown);
 }

@@ -1,10 +1,10 @@
-// The commands that this node has forwarded for its clients, until the leader answers.
+// Tracks commands that were forwarded to the leader and await its reply.
 //
-// If the stream to the leader breaks, this node cannot tell whether the leader has the command, so
-// its outcome is unknown. Only a command that the other node has refused is forwarded again.
+// If the stream breaks, this node cannot tell whether the leader received a command, so its outcome
+// is unknown. Only commands that were definitely rejected are retried.
 //
-// The commands of a client take effect in their order. So all that are here went to one stream, and
-// a refused one is sent again only if all later ones were refused too.
+// A client's commands must take effect in order. All its pending commands therefore use the same
+// stream, and a rejected command is retried only if all its later commands were rejected too.
 #pragma once
 
 #include <algorithm>
@@ -24,8 +24,8 @@ struct Forwarded {
   Origin origin;
   std::vector<std::byte> command;
   Instant deadline;
-  bool refused = false;    // It waits for the answers to later commands of its client.
-  bool overtaken = false;  // A later command of its client may have been carried out.
+  bool refused = false;    // rejected; waits for the replies to the client's later commands
+  bool overtaken = false;  // a later command from the same client may have been executed
   void release() { release_if_large(command); }
   SNOWFLK_STATE(id, leader, epoch, origin, command, deadline, refused, overtaken);
 };
@@ -36,19 +36,19 @@ class Forwards {
   [[nodiscard]] std::size_t size() const { return waiting_.size(); }
   /// Returns the id that the answer will carry. REQUIRES: !has_others(origin, leader, epoch).
   ForwardId add(NodeId leader, u64 epoch, const Origin& origin, Bytes command, Instant deadline);
-  /// Whether the client has commands here that one for `leader` on the stream `epoch` could
-  /// overtake. That one must wait then.
+  /// Whether a new command sent to `leader` on stream `epoch` could overtake pending commands from
+  /// the same client. If so, it must wait.
   [[nodiscard]] bool has_others(const Origin& origin, NodeId leader, u64 epoch) const;
 
-  /// The order of requests while they are parked: a command that is refused goes before all that
-  /// came after it.
+  /// The sort key in the queue of parked requests. A rejected command is retried before all
+  /// requests that arrived after it.
   [[nodiscard]] static u64 rank_of(const Forwarded& forwarded) { return forwarded.id.value * 2; }
   [[nodiscard]] u64 next_rank() const { return last_.value * 2 + 1; }
 
-  /// The command that waits for this answer; null: none does. Borrowed until the next change.
+  /// Returns the command that awaits this reply, or null. Valid until the next mutation.
   [[nodiscard]] const Forwarded* find(NodeId leader, ForwardId id) const;
-  /// The command has its outcome, and is removed. Earlier ones of its client can no longer be sent
-  /// again: calls give_up(forwarded) for those that were refused.
+  /// Removes an answered command. The client's earlier commands can no longer be retried, so this
+  /// calls `give_up` for those that were rejected.
   template <class GiveUp>
   void answered(ForwardId id, GiveUp give_up) {
     const ClientId client = with(id).origin.client;
@@ -59,8 +59,9 @@ class Forwards {
       return one.refused;
     });
   }
-  /// The command was refused because another node leads. It stays until no later command of its
-  /// client is unanswered. Calls again(forwarded) for those that need not stay, in their order.
+  /// Marks a command as rejected because the leader has changed. It is held until the client's
+  /// later commands are answered. Calls `again`, in order, for each command that can now be
+  /// retried.
   template <class Again>
   void refused(ForwardId id, Again again) {
     const ClientId client = with(id).origin.client;
@@ -74,8 +75,8 @@ class Forwards {
     });
   }
 
-  /// The streams to `peer` up to `epoch` are broken: calls give_up(forwarded) for each command that
-  /// was sent on them.
+  /// Removes the commands sent to `peer` on broken streams up to `epoch`, calling `give_up` for
+  /// each.
   template <class GiveUp>
   void broken(NodeId peer, u64 epoch, GiveUp give_up) {
     remove_if([&](const Forwarded& forwarded) {
@@ -85,9 +86,9 @@ class Forwards {
     });
   }
 
-  /// `leader` leads now. If it is a new one, the leaders before it have until `until` to answer:
-  /// one that is gone, or does not yet know that it was deposed, would keep our clients waiting.
-  /// kNever: they cannot know the outcomes yet, and a later call gives the time.
+  /// Records the current leader. After a change, previous leaders have until `until` to reply, so
+  /// that a crashed or partitioned one does not keep clients waiting. Pass kNever while they cannot
+  /// know the outcomes yet; a later call then sets the deadline.
   void followed(NodeId leader, Instant until) {
     if (leader == leader_ && has_set_limit_) return;
     leader_ = leader;
@@ -121,7 +122,7 @@ class Forwards {
 
  private:
   [[nodiscard]] Forwarded& with(ForwardId id);
-  /// 0: all commands of the client were refused.
+  /// Returns the client's last unanswered command, or 0 if all were rejected.
   [[nodiscard]] ForwardId last_unanswered(ClientId client) const;
   template <class Unwanted>
   void remove_if(Unwanted unwanted) {
@@ -134,12 +135,12 @@ class Forwards {
   }
 
   Ring<Forwarded> waiting_;
-  NodeId leader_;                      // the newest one known
-  Instant superseded_until_ = kNever;  // until when older leaders may answer
+  NodeId leader_;                      // most recent known leader
+  Instant superseded_until_ = kNever;  // deadline for replies from previous leaders
   bool has_set_limit_ = false;
   ForwardId last_;
   ForwardId run_;             // all commands from this one on went to the same stream
-  bool has_refused_ = false;  // false: none of them is refused
+  bool has_refused_ = false;  // false guarantees that no pending command is marked as rejected
   SNOWFLK_STATE(waiting_, leader_, superseded_until_, has_set_limit_, last_, run_, has_refused_);
 };
 

@@ -1,4 +1,4 @@
-// What a leader does with the commands of machine/node_command.hpp.
+// Leader-side handling of membership, transfer and session commands (machine/node_command.hpp).
 #include "core/base/assert.hpp"
 #include "core/node/requests/requests.hpp"
 
@@ -47,7 +47,8 @@ Requests::Admitted Requests::admit_of_node(const Lent& lent, const Origin& origi
   return admit_write(lent, origin, bounded);
 }
 
-/// The answer comes when the first entry of the change is applied. From then on it is certain.
+/// Replies when the first configuration entry is applied. The change can no longer be rolled back
+/// then.
 Requests::Admitted Requests::change_members(const Lent& lent, const Origin& origin, Bytes changes) {
   using Reason = raft::ChangeRefusal::Reason;
   const Context& context = lent.context;
@@ -82,7 +83,7 @@ Requests::Admitted Requests::change_members(const Lent& lent, const Origin& orig
   return Admitted::done;
 }
 
-/// The answer is the member that is to lead. It only says that the transfer has begun.
+/// Starts a leadership transfer and replies with the target's id, without waiting for completion.
 Requests::Admitted Requests::transfer(const Lent& lent, const Origin& origin, u64 target) {
   const Context& context = lent.context;
   SNOWFLK_ASSERT(context.leads());

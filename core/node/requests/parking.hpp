@@ -1,5 +1,5 @@
-// Requests that must wait: no leader is known, there is no stream to it, or the log has no room.
-// None of them has begun, so after their timeout they are refused; their outcome is not "unknown".
+// A queue of requests that cannot start yet, for example because no leader is reachable or the log
+// is full. None has been executed, so a timeout is a definite failure, not an unknown outcome.
 #pragma once
 
 #include <vector>
@@ -25,12 +25,12 @@ class Parking {
   [[nodiscard]] bool empty() const { return parked_.empty(); }
   [[nodiscard]] std::size_t size() const { return parked_.size(); }
 
-  /// When the request that is admitted next has come. If none waits, that is `now`.
+  /// The arrival time of the first queued request, or `now` if the queue is empty.
   [[nodiscard]] Instant first_came(Instant now) const {
     return empty() ? now : parked_.front().came;
   }
 
-  /// Keeps a copy of `command`, behind those of the same or a lower rank.
+  /// Queues a copy of `command` behind all requests with the same or a lower rank.
   void add(const Origin& origin, Bytes command, Instant now, Instant deadline, u64 rank = 0) {
     Parked& parked = parked_.extend();
     parked.origin = origin;
@@ -43,13 +43,14 @@ class Parking {
     }
   }
 
-  /// The same for a command that was admitted before. It goes before the later ones of its client.
+  /// Requeues a rejected command, ahead of later commands from the same client.
   void add_again(const Origin& origin, Bytes command, Instant now, Instant deadline, u64 rank) {
     add(origin, command, now, deadline, rank);
     for (std::size_t at = 0; at < parked_.size() && parked_[at].rank <= rank; ++at) {
       const Origin& other = parked_[at].origin;
       if (!other.is_client(origin.client) || other.request <= origin.request) continue;
-      // The new command is queued behind a later one of its client: move it here, with this rank.
+      // A later command from this client is ahead in the queue. Move in front of it and take its
+      // rank.
       std::size_t own = at;
       while (!parked_[own].origin.is_client(origin.client) ||
              parked_[own].origin.request != origin.request) {
@@ -61,13 +62,13 @@ class Parking {
     }
   }
 
-  /// Calls admit(parked) for each in the order in which they came, until one must go on waiting.
+  /// Dequeues requests in order for as long as admit(parked) returns true.
   template <class Admit>
   void retry(Admit admit) {
     while (!parked_.empty() && admit(parked_.front())) parked_.pop_front();
   }
 
-  /// Calls refuse(parked) for each whose deadline has passed.
+  /// Removes timed-out requests, calling refuse(parked) for each.
   template <class Refuse>
   void expire(Instant now, Refuse refuse) {
     parked_.remove_if([&](const Parked& parked) {

@@ -1,8 +1,8 @@
-// The commands in the log whose clients wait for an answer, in the order of the log.
+// Tracks proposed entries whose clients are waiting for a reply.
 //
-// An appended entry may still be committed until another one is committed at its index. So a node
-// that loses its leadership does not answer yet. A client waits until an entry is applied at that
-// index, or until its deadline, when the outcome is unknown.
+// An entry may still commit after its leader steps down, until a different entry commits at its
+// index. Losing leadership therefore fails no proposal. A client waits until an entry is applied at
+// that index, or until its request times out with an unknown outcome.
 #pragma once
 
 #include "core/base/ring.hpp"
@@ -15,15 +15,15 @@ struct Proposal {
   LogIndex index;
   Term term;
   Origin origin;
-  Instant deadline;  // then the client is told that the outcome is unknown
+  Instant deadline;  // after this, the client is told that the outcome is unknown
   SNOWFLK_STATE(index, term, origin, deadline);
 };
 
 class Proposals {
  public:
   void add(const Proposal& proposal) {
-    // Its index may be one that waits here already: this node may have led before, and the log may
-    // have been truncated since then.
+    // The index may already be in the queue, if this node led before and its log was truncated
+    // since.
     waiting_.push_back(proposal);
   }
 
@@ -42,7 +42,7 @@ class Proposals {
     drop_unwanted();
   }
 
-  /// Calls unknown(proposal) for each whose deadline has passed.
+  /// Removes timed-out proposals, calling unknown(proposal) for each.
   template <class Unknown>
   void expire(Instant now, Unknown unknown) {
     while (!waiting_.empty() && (waiting_.front().origin.kind == Origin::Kind::nobody ||

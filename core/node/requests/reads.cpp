@@ -1,4 +1,4 @@
-// Gathers reads into rounds, asks for their index and answers them.
+// Batches reads into ReadIndex rounds and executes them.
 #include "core/node/requests/reads.hpp"
 
 #include <algorithm>
@@ -86,8 +86,8 @@ std::optional<ReadAnswer> Reads::next_answer(const machine::Replica& replica,
   return std::nullopt;
 }
 
-/// Most reads need the key of their first record. Their cache misses overlap if all are asked for
-/// at once. Returns how many of the next reads it covers.
+/// Prefetches the first key of each upcoming read so that their CPU cache misses overlap. Returns
+/// the number of reads covered.
 std::size_t Reads::prefetch(const bitcask::Records& records) const {
   if (waiting_.size() == 1) return 1;
   std::array<Bytes, bitcask::Records::kPrefetchMax> keys{};
@@ -100,7 +100,7 @@ std::size_t Reads::prefetch(const bitcask::Records& records) const {
   return count;
 }
 
-/// Each read that fetches also costs time in every step, so it counts with a least size.
+/// Each read that waits for the disk costs CPU time in every step, so it is charged a minimum size.
 u64 Reads::fetched_bytes() const {
   constexpr u64 kBytesMin = 64 << 10;
   u64 bytes = 0;

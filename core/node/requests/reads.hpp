@@ -1,8 +1,8 @@
-// Reads that wait (thesis §6.4): first for their read index, then until the state machine has
-// reached it, then for values from the disk.
+// Pending linearizable reads (thesis §6.4). A read waits for its read index, then for the state
+// machine to reach that index, and then for any values that must be loaded from disk.
 //
-// The node asks the leader for the read index in rounds. While one round is under way, later reads
-// gather for the next, so many reads cost one question.
+// ReadIndex requests are batched in rounds. Reads that arrive while a round is in flight share the
+// next one.
 #pragma once
 
 #include <optional>
@@ -23,9 +23,9 @@ struct WaitingRead {
   std::vector<std::byte> command;
   Instant deadline;
   u64 round = 0;
-  LogIndex index;  // once confirmed: the read index, from which on any state may answer
+  LogIndex index;  // the read index, once confirmed
   bool confirmed = false;
-  LogIndex awaited;  // an entry of this leader that must be applied too
+  LogIndex awaited;  // an additional entry of this leader that must be applied first, or 0
   void release() { release_if_large(command); }
   SNOWFLK_STATE(origin, command, deadline, round, index, confirmed, awaited);
 };
@@ -34,56 +34,53 @@ struct WaitingRead {
 struct FetchingRead {
   WaitingRead read;
   Fetch fetch;
-  bool news = false;    // a disk read has ended since it was last tried
+  bool news = false;    // a disk read has completed since the last attempt
   bool failed = false;  // the disk cannot read a value
   void release() { *this = {}; }
   SNOWFLK_STATE(read, fetch, news, failed);
 };
 
-/// An answer to a read.
 struct ReadAnswer {
   Origin origin;
-  Bytes reply;  // borrowed until the next call that is not const
+  Bytes reply;  // valid until the next non-const call on `Reads`
 };
 
-/// A copyable value.
 class Reads {
  public:
   void add(const Origin& origin, Bytes command, Instant deadline, LogIndex awaited = {});
-  /// The node does not lead, so its entries may never be committed.
+  /// Stops waiting for this node's own entries, which may never commit after it loses leadership.
   void await_no_entries();
   [[nodiscard]] std::size_t size() const { return waiting_.size() + fetching_.size(); }
 
-  /// Whether to start a round now: reads have gathered, and no round is under way.
+  /// Whether to start a round: reads need a read index, and no round is in flight.
   [[nodiscard]] bool round_due() const { return !asked_ && gathered(); }
-  /// Whether to ask for the present round again: it is due, and has no answer yet.
+  /// Whether the current round's ReadIndex request has timed out and should be resent.
   [[nodiscard]] bool round_overdue(Instant now) const { return asked_ && now >= ask_again_at_; }
-  /// The node has asked for a read index: for the gathered reads, or once more for the present
-  /// round. `id`: that of the question.
+  /// Records that ReadIndex request `id` was sent, either for a new round or as a retry.
   void round_asked(raft::ReadId id, Instant ask_again_at);
-  /// The round gets no answer: its reads gather again.
+  /// Abandons the current round. Its reads join the next one.
   void round_given_up() { asked_ = false; }
-  /// Takes an answer. The answer to any question of the present round serves all its reads, because
-  /// they came before the first question; so slow answers are not lost. An answer to an older round
-  /// is ignored. After one that is not confirmed, the reads gather again.
+  /// Handles a ReadIndex result. A reply to any attempt of the current round serves all its reads,
+  /// because they arrived before the first attempt, so slow replies are still useful. Replies to
+  /// older rounds are ignored. After an unconfirmed result, the reads join the next round.
   void round_answered(const raft::ReadOutcome& outcome);
 
   /// The first read that a state machine at `applied` may answer; null if there is none.
   [[nodiscard]] WaitingRead* first_ready(LogIndex applied);
   /// Removes the first read: it was answered, or waits for values.
   void pop_ready() { waiting_.pop_front(); }
-  /// The next answer that `replica` can give in its present state; nothing if there is none, or if
-  /// the budget is spent. A read whose values are not in memory asks for them and waits apart from
-  /// the others.
+  /// Executes the next ready read against `replica`. Returns nullopt if there is none or the budget
+  /// is spent. Reads that need values from disk move to a separate queue, so they do not block
+  /// others.
   std::optional<ReadAnswer> next_answer(const machine::Replica& replica,
                                         const bitcask::Store& store, bitcask::Output out,
                                         StepBudget& budget);
-  /// Takes the result of a disk read. Returns not_mine for a read that belongs to another part.
+  /// Handles a completed disk read. Returns `not_mine` if another component issued it.
   bitcask::ReadStatus on_read(bitcask::DiskReadId id,
                               std::expected<Bytes, bitcask::DiskError> bytes,
                               const bitcask::Store& store, bitcask::Records& records,
                               bitcask::Output out);
-  /// The place of the rot. REQUIRES: on_read returned rot.
+  /// The location of the corrupt record. REQUIRES: on_read() reported corruption.
   [[nodiscard]] const bitcask::RecordLocation& rotten() const { return rotten_; }
 
   /// Calls expired(origin) for each read whose deadline has passed.
@@ -114,22 +111,22 @@ class Reads {
                                            StepBudget& budget);
   bool answer(Bytes command, const machine::Replica& replica, Fetch& fetch, StepBudget& budget);
 
-  Ring<WaitingRead> waiting_;  // in the order they came, so the confirmed ones are in front
+  Ring<WaitingRead> waiting_;  // in arrival order, so confirmed reads come first
   Ring<FetchingRead> fetching_;
   u64 gathering_round_ = 1;
   u64 asked_round_ = 0;
   bool asked_ = false;
-  raft::ReadId first_asked_;  // the first question of the round under way
+  raft::ReadId first_asked_;  // first ReadIndex request of the round in flight
   raft::ReadId last_asked_;
   Instant ask_again_at_ = kNever;
 
   bool awaits_entries_ = false;
-  u64 attempts_ = 0;  // at an answer
+  u64 attempts_ = 0;  // number of read executions, including retries
   bitcask::RecordLocation rotten_;
-  // Reused from answer to answer.
+  // Scratch buffers, reused across reads.
   Fetch fetch_;
   std::vector<std::byte> reply_;
-  std::size_t prefetched_ = 0;  // So many of the next reads are in the processor's cache.
+  std::size_t prefetched_ = 0;  // number of upcoming reads whose keys have been prefetched
   SNOWFLK_STATE(waiting_, fetching_, gathering_round_, asked_round_, asked_, first_asked_,
                 last_asked_, ask_again_at_, awaits_entries_, attempts_, rotten_,
                 SNOWFLK_NOT_STATE(fetch_, reply_, prefetched_));

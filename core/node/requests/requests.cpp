@@ -19,7 +19,8 @@ void Requests::park(const Context& context, const Origin& origin, Bytes command)
   if (parking_.size() >= context.options.bounds.parked_requests_max) {
     return context.answer(origin, machine::NodeError::busy);
   }
-  // Behind a write whose value is checked, the request waits for the disk and not for a leader.
+  // A request queued behind a `WriteCheck` waits for the disk, not for a leader, so it gets the
+  // request timeout.
   const Duration timeout =
       write_check_.active() ? context.options.request_timeout : context.options.park_timeout;
   parking_.add(origin, command, context.now, context.now + timeout, forwards_.next_rank());
@@ -68,7 +69,7 @@ void Requests::go_on(const Lent& lent) {
   const Context& context = lent.context;
   SNOWFLK_ASSERT(context.phase == Phase::running);
   if (lent.membership.directories().is_removed() && !context.leads()) {
-    // No leader sends it entries any more.
+    // A removed node receives no more entries, so its pending reads could never complete.
     reads_.expire(kNever, [&](const Origin& it) { context.refuse(it, machine::kRemovedText); });
   }
   if (reads_.round_due() || reads_.round_overdue(context.now)) ask_for_round(lent);
@@ -90,7 +91,7 @@ void Requests::go_on(const Lent& lent) {
 void Requests::ask_for_round(const Lent& lent) {
   const Context& context = lent.context;
   SNOWFLK_ASSERT(context.phase == Phase::running);
-  // The id is made of the node's id, its incarnation and a count, so no two rounds ever share one.
+  // Make the id unique across nodes and restarts: node id (8 bits), incarnation (24), counter (32).
   last_read_ += 1;
   const raft::ReadId id{(u64{context.options.self.value} << 56) + (lent.incarnation.value << 32) +
                         last_read_};
@@ -98,8 +99,8 @@ void Requests::ask_for_round(const Lent& lent) {
     reads_.round_given_up();  // There is no leader to ask. Each later step tries again.
     return;
   }
-  // The network may lose a question to the leader, or its answer. If this node leads, nothing can
-  // be lost.
+  // A follower retries, because the request or its reply may be lost. A leader always gets a
+  // result.
   const Instant again =
       context.leads() ? kNever : context.now + context.options.heartbeat_interval * 2;
   reads_.round_asked(id, again);

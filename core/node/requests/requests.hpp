@@ -1,8 +1,9 @@
-// What clients ask: a request is read, proposed, forwarded, parked or refused.
+// Client request handling. A request is served as a read, proposed, forwarded to the leader, parked
+// (queued until it can start) or rejected.
 //
-// The kind of an error tells the client whether its request may have happened. A request that was
-// proposed or forwarded may have, so it is never refused later: the log tells its outcome, or the
-// outcome is unknown.
+// The error kind tells the client whether its request may have taken effect. Once a request is
+// proposed or forwarded, a timeout is never reported as a definite failure: either the log or the
+// leader decides its outcome, or it is unknown. A client's requests are admitted in order.
 #pragma once
 
 #include <optional>
@@ -20,10 +21,9 @@
 
 namespace snowflk::node {
 
-/// A copyable value.
 class Requests {
  public:
-  /// What a request needs besides the context. It is borrowed for one call too.
+  /// The components that request handling needs besides the `Context`, borrowed for one call.
   struct Lent {
     const Context& context;
     std::optional<raft::Raft>& raft;
@@ -37,32 +37,33 @@ class Requests {
 
   void on_request(const Lent& lent, const ClientRequest& input);
   void on_client_gone(ClientId client);
-  /// A peer forwards a write of its client.
+  /// Handles a client command forwarded by a peer.
   void on_forward(const Lent& lent, NodeId from, const wire::Forward& forward);
   void on_forward_reply(const Context& context, NodeId from, const wire::ForwardReply& reply);
   void on_peer_down(const Context& context, const PeerDown& input);
-  /// An AppendEntries has come, so commands that a node has refused may be forwarded again.
+  /// Called on each AppendEntries. Resumes forwarding, which pauses after a rejection.
   void on_leader_heard() { awaits_leader_ = false; }
-  /// To be called with the result of each Replicator::carry_out().
+  /// Must be called with the result of every `Replicator::carry_out()`.
   void on_raft_output(const Context& context, std::span<const raft::ReadOutcome> reads);
   void on_applied(const Context& context, const AppliedEntry& entry);
   ReadResult on_read(const Context& context, const ReadDone& input);
 
-  /// Appends the entry that begins `version`. REQUIRES: the node leads.
+  /// Proposes the entry that activates protocol version `version`. REQUIRES: the node is the
+  /// leader.
   void propose_version(const Lent& lent, u16 version);
-  /// Appends the entry that begins a newer version of the type, if that is due.
+  /// Proposes a switch to a newer version of the user-defined type, if all members support one.
   void propose_switch(const Lent& lent);
-  /// Asks Raft for the index of reads, answers the reads that are due, and admits parked requests.
+  /// Requests a read index if needed, executes ready reads and retries parked requests.
   void go_on(const Lent& lent);
-  /// Answers the requests whose deadline is not after `time`; kNever: all.
+  /// Fails the requests whose deadline is at or before `time`. Pass kNever to fail all.
   void expire(const Lent& lent, Instant time);
-  /// Answers the proposals, whose outcome the node will never learn.
+  /// Replies "outcome unknown" to the proposals whose deadline is at or before `time`.
   void give_up_proposals(const Context& context, Instant time = kNever);
-  /// When the next request expires. This is the deadline of a node that is not running.
+  /// When the next request times out. Replaces deadline() while the node is not running.
   [[nodiscard]] Instant expiry() const {
     return std::min({parking_.deadline(), forwards_.deadline(), reads_.expiry()});
   }
-  /// Whether reads have come too late for the round of this step.
+  /// Whether reads are waiting for a ReadIndex round that could start now.
   [[nodiscard]] bool wants_round(const Context& context) const {
     return reads_.round_due() && !context.raft->leader().nobody();
   }
@@ -75,10 +76,10 @@ class Requests {
   [[nodiscard]] std::size_t proposed() const { return proposals_.size(); }
   [[nodiscard]] std::size_t forwarded() const { return forwards_.size(); }
   [[nodiscard]] std::size_t reading() const { return reads_.size(); }
-  /// How many requests wait for something else than a leader or room.
+  /// Number of requests in flight, excluding parked ones.
   [[nodiscard]] std::size_t under_way() const { return proposed() + forwarded() + reading(); }
 
-  /// Whether more requests can be taken before go_on(), without being refused for that.
+  /// Whether more requests can be batched before the next `go_on()` without overflowing a queue.
   [[nodiscard]] bool may_gather(const Context& context) const {
     return parked() == 0 && reading() <= context.options.bounds.pending_reads_max / 16;
   }
@@ -130,10 +131,10 @@ class Requests {
   Parking parking_;
   Reads reads_;
   WriteCheck write_check_;
-  bool awaits_leader_ = false;  // A node has refused a command, and no leader was heard since.
+  bool awaits_leader_ = false;  // a forwarded command was rejected; wait for an AppendEntries
   u64 last_read_ = 0;
   Instant tick_at_ = kNever;
-  Instant retry_at_ = kNever;  // The first parked request waits for this time.
+  Instant retry_at_ = kNever;  // when to retry the first parked request
   RollCall roll_call_;
   SNOWFLK_STATE(proposals_, forwards_, parking_, reads_, write_check_, awaits_leader_, last_read_,
                 tick_at_, retry_at_, roll_call_);

@@ -1,16 +1,15 @@
-// Finds out which members answer after a request has come. One that answered a moment before may
-// be gone.
+// Verifies that a majority is reachable before a membership change. Only probes sent after the
+// request arrived count, because a member that replied just before may have crashed since.
 #pragma once
 
 #include "core/node/outbox/context.hpp"
 
 namespace snowflk::node {
 
-/// A copyable value.
 class RollCall {
  public:
-  /// Whether a majority of `voters` has answered a question from after `came`. If not, it asks,
-  /// once in each heartbeat. REQUIRES: the node leads, and has all these voters as members.
+  /// Whether a majority of `voters` has answered a probe sent after `came`. Sends a probe once per
+  /// heartbeat interval. REQUIRES: the node is the leader, and all of `voters` are current members.
   bool has_majority(const Context& context, raft::Raft& raft, const raft::Configuration& voters,
                     Instant came, raft::Output& out) {
     const bool is_new = term_ != context.term() || came_ != came;

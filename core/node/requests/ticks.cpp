@@ -1,5 +1,5 @@
-// Replicas have no time but the stamps of the log. So a leader appends an empty entry, a tick, when
-// a deadline has passed, or when a read needs the present time.
+// The state machine's only clock is the timestamps of log entries. To advance it, the leader
+// appends a no-op entry (a "tick") when a key is due to expire or a read needs the current time.
 #include <algorithm>
 
 #include "core/base/assert.hpp"
@@ -8,16 +8,17 @@
 namespace snowflk::node {
 namespace {
 
-/// No tick follows another entry within so many milliseconds.
+/// Minimum interval between any entry and a following tick.
 constexpr i64 kTickMs = 10;
-/// Clocks may jump, so a leader looks at a far deadline this often.
+/// Clocks may jump, so the leader rechecks a distant key expiry this often.
 constexpr i64 kTickLookMs = 1000;
-/// A span may lose or gain a hundredth, so that long ones need neither waits nor frequent ticks.
+/// A TTL may be off by 1/100 of its length, so long TTLs need neither delays nor frequent ticks.
 constexpr i64 kSpanParts = 100;
 
 }  // namespace
 
-/// A full disk takes a tick as it takes a deletion. False: the log has no room now.
+/// Appends a tick, or returns false if the log cannot accept one now. Like deletions, ticks are
+/// allowed on a full disk.
 bool Requests::tick(const Lent& lent) {
   const Context& context = lent.context;
   SNOWFLK_ASSERT(context.leads());
@@ -39,7 +40,8 @@ void Requests::tick_if_due(const Lent& lent) {
   const i64 time = lent.replicator.clock().present(context).value;
   const i64 last = deadlines.time().value;
   i64 due = next.value;
-  // The next leader would go on from the last stamp, and give each key the time since then again.
+  // Tick periodically while log time is ahead of the wall clocks. A new leader resumes from the
+  // last timestamp, which would extend every TTL by the time since then.
   if (lent.replicator.clock().is_ahead()) {
     due = std::min(due, last + std::max(kTickLookMs, (due - last) / kSpanParts));
   }
@@ -48,7 +50,8 @@ void Requests::tick_if_due(const Lent& lent) {
   tick_at_ = context.now + milliseconds(wait > 0 ? wait : kTickMs);
 }
 
-/// The leader answers the read once it has applied an entry with a recent stamp.
+/// Admits a time-dependent read. The leader serves it after applying an entry with a recent
+/// timestamp.
 Requests::Admitted Requests::admit_timed_read(const Lent& lent, const Origin& origin, Bytes command,
                                               const machine::CommandInfo& judged) {
   const Context& context = lent.context;
@@ -62,8 +65,9 @@ Requests::Admitted Requests::admit_timed_read(const Lent& lent, const Origin& or
   return admit_read(context, origin, command, context.raft->log().last_index());
 }
 
-/// Nothing: the write may be logged, as far as the time is concerned. A command of a user's type
-/// may begin a span without saying so. It then waits only for a large lag, and is never refused.
+/// Delays or rejects a write whose TTL could be cut short by clock lag. Returns nullopt if it may
+/// proceed. Commands of user-defined types may start a TTL without declaring it; they are delayed
+/// only for a large lag and never rejected.
 std::optional<Requests::Admitted> Requests::hold_for_clocks(const Lent& lent, const Origin& origin,
                                                             const machine::CommandInfo& judged) {
   const Context& context = lent.context;

@@ -1,4 +1,4 @@
-// The switch to a newer version of a user's type, and the commands that wait for it.
+// Proposes version upgrades of a user-defined type, and holds the commands that depend on them.
 #include "core/base/assert.hpp"
 #include "core/node/requests/requests.hpp"
 
@@ -17,8 +17,9 @@ void Requests::propose_switch(const Lent& lent) {
   }
 }
 
-/// Nothing: the command goes its usual way. Only the leader knows whether a switch is on its way.
-/// So a follower forwards a command that its state is too old for, even a read.
+/// Handles commands that need a newer type version. Returns nullopt if the command proceeds
+/// normally. Only the leader knows whether an upgrade is pending, so a follower forwards such
+/// commands, even reads.
 std::optional<Requests::Admitted> Requests::hold_for_type(const Lent& lent, const Origin& origin,
                                                           Bytes command,
                                                           const machine::CommandInfo& judged) {
@@ -42,11 +43,12 @@ std::optional<Requests::Admitted> Requests::hold_for_type(const Lent& lent, cons
     if (!is_ahead || lacks_stream) return std::nullopt;
     return forward(lent, origin, command, judged);
   }
-  // So a new cluster applies its first command in the newest version.
+  // Wait for a possible upgrade, so that a new cluster applies its first command in the newest
+  // version.
   if ((writes || is_ahead) && versions.may_switch_first(context)) return Admitted::wait;
   if (!is_ahead) return std::nullopt;
   if (versions.has_proposed(context, needed)) return Admitted::wait;
-  if (!writes) return std::nullopt;  // The state answers it with an error.
+  if (!writes) return std::nullopt;  // The state machine rejects the read.
   const std::vector<NodeId> lacking = versions.lacking(context.options, context.members, needed);
   return lacking.empty() ? Admitted::wait : refuse(lacking);
 }

@@ -1,8 +1,7 @@
-// Reads the values that a write needs before the write is logged.
+// Verifies that the values a write depends on are readable before the write is proposed.
 //
-// A node without peers cannot repair a value. If it logged a write that needs a damaged one, it
-// could not carry out its own log. The values of one write are read at a time, while the requests
-// wait in their order.
+// A single node cannot repair a corrupt value. If it logged a write that needs one, it could not
+// apply its own log. One write is checked at a time, while later requests wait in order.
 #pragma once
 
 #include <span>
@@ -13,32 +12,31 @@
 
 namespace snowflk::node {
 
-/// A copyable value.
 class WriteCheck {
  public:
   enum class Verdict : u8 { reading, intact, damaged, unreadable };
 
-  /// What is known of the values at `places`. Begins to read them, unless it has already.
+  /// Returns the status of the values at `places`, and starts reading them if necessary.
   Verdict of(std::span<const bitcask::RecordLocation> places, const bitcask::Store& store,
              bitcask::Output out);
-  /// Takes the result of a disk read. Returns not_mine for a read that belongs to another part.
+  /// Handles a completed disk read. Returns `not_mine` if another component issued it.
   bitcask::ReadStatus on_read(bitcask::DiskReadId id,
                               std::expected<Bytes, bitcask::DiskError> bytes,
                               const bitcask::Store& store, bitcask::Records& records,
                               bitcask::Output out);
-  /// The place of the rot. REQUIRES: on_read returned rot.
+  /// The location of the corrupt record. REQUIRES: on_read() reported corruption.
   [[nodiscard]] const bitcask::RecordLocation& rotten() const { return fetch_.rotten(); }
 
-  /// Whether it has a verdict, or reads for one.
+  /// Whether a check is in progress or its result is cached.
   [[nodiscard]] bool active() const { return !places_.empty(); }
   [[nodiscard]] bool reads_several() const { return active() && fetch_.reads_several(); }
-  /// REQUIRES: the verdict is `damaged`.
+  /// The location of the corrupt value. REQUIRES: the verdict is `damaged`.
   [[nodiscard]] bitcask::RecordLocation damaged() const { return damaged_; }
-  /// No request waits any more. The next one gets a verdict of its own.
+  /// Discards the cached result. Called when no request is waiting.
   void end() { places_.clear(); }
 
  private:
-  std::vector<bitcask::RecordLocation> places_;  // ascending
+  std::vector<bitcask::RecordLocation> places_;  // sorted
   bitcask::RecordLocation damaged_;
   Verdict verdict_ = Verdict::reading;
   Fetch fetch_;

@@ -7,13 +7,20 @@
 namespace snowflk::node {
 namespace {
 
-/// A type's state at its bound takes so many parts.
+/// Number of chunks into which a maximum-size state machine state is split.
 constexpr u64 kPiecesAtBound = 64;
 constexpr u64 kPieceBytesMin = 48;
+/// A chunk is resent after this many heartbeat intervals without a reply.
+constexpr i64 kChunkResendHeartbeats = 4;
+
+// The following are in maximum election timeouts.
+constexpr i64 kSnapshotSilenceTimeouts = 8;  // until a transfer to a silent follower is aborted
+constexpr i64 kSnapshotBackoffTimeouts = 8;  // backoff after an aborted transfer
+constexpr i64 kRebuildRequestTimeouts = 8;   // lifetime of a rebuild request
 
 }  // namespace
 
-/// Whether this node leads, and `voter` waits for a snapshot such as that up to `snapshot`.
+/// Whether this leader should send `voter` a snapshot whose last index is `snapshot`.
 bool CatchUp::is_served_by(const Context& context, const Facts& facts, NodeId voter,
                            LogIndex snapshot) const {
   if (!context.leads() || facts.is_in_doubt || !context.members.has(voter)) return false;
@@ -40,8 +47,8 @@ void CatchUp::go_on(const Context& context, const Membership& membership, const 
   if (sender_.active() && !is_served_by(context, facts, sender_.to(), sender_.index())) {
     sender_.end(context.store);
   }
-  if (sender_.active() &&
-      sender_.is_ignored(context.now, context.options.election_timeout_max * 8)) {
+  if (sender_.active() && sender_.is_ignored(context.now, context.options.election_timeout_max *
+                                                              kSnapshotSilenceTimeouts)) {
     give_up_install(context, Hindrance::silent);
   }
   if (!refused_.peer.nobody() &&
@@ -54,7 +61,7 @@ void CatchUp::go_on(const Context& context, const Membership& membership, const 
   if (sender_.active()) send_part(context, in_pieces());
 }
 
-/// Followers take turns: one that never answers must not keep the others waiting.
+/// Serves followers round-robin, so that an unresponsive one cannot starve the others.
 void CatchUp::begin_install(const Context& context, const Membership& membership,
                             const Facts& facts) {
   SNOWFLK_ASSERT(context.leads());
@@ -76,15 +83,16 @@ void CatchUp::begin_install(const Context& context, const Membership& membership
   sender_.begin(*next, membership.directories().own(), context.now, context.store);
 }
 
-/// `in_pieces`: all members can take a large state in several parts.
+/// `in_pieces` is true if all members accept a large state split across several chunks.
 void CatchUp::send_part(const Context& context, bool in_pieces) {
   SNOWFLK_ASSERT(context.leads());
   SNOWFLK_ASSERT(sender_.active());
   const u64 piece_bytes =
       in_pieces ? std::max(kPieceBytesMin, context.options.bounds.state_bytes_max / kPiecesAtBound)
                 : UINT64_MAX;
-  const auto part = sender_.go_on(context.now, context.options.heartbeat_interval * 4, piece_bytes,
-                                  context.store, context.out());
+  const auto part =
+      sender_.go_on(context.now, context.options.heartbeat_interval * kChunkResendHeartbeats,
+                    piece_bytes, context.store, context.out());
   if (!part) return;
   const NodeId to = sender_.to();
   const LogIndex index = sender_.index();
@@ -111,13 +119,13 @@ void CatchUp::send_part(const Context& context, bool in_pieces) {
   sender_.end(context.store);
 }
 
-/// The follower keeps what it has received, so the next try may go on there.
+/// The follower keeps what it has received, so a later transfer may resume from there.
 void CatchUp::give_up_install(const Context& context, Hindrance why) {
   SNOWFLK_ASSERT(sender_.active());
   const Instant now = context.now;
   const NodeId follower = sender_.to();
   context.emit(InstallGivenUp{.member = follower, .why = why});
-  const Instant later = now + context.options.election_timeout_max * 8;
+  const Instant later = now + context.options.election_timeout_max * kSnapshotBackoffTimeouts;
   laggards_.give_up(follower, why == Hindrance::no_room ? now : later, later);
   // Even an idle leader waits for a heartbeat interval before it tries again.
   Instant& until = laggards_.of(follower).no_snapshot_until;
@@ -126,7 +134,7 @@ void CatchUp::give_up_install(const Context& context, Hindrance why) {
   SNOWFLK_ASSERT(!sender_.active());
 }
 
-/// Notes since when each follower is behind, and tells those that may lack room.
+/// Tracks how long each follower has lagged, and sends `Behind` to those that may be out of space.
 void CatchUp::watch_followers(const Context& context, const Membership& membership,
                               const Facts& facts) {
   SNOWFLK_ASSERT(context.leads());
@@ -148,7 +156,8 @@ void CatchUp::watch_followers(const Context& context, const Membership& membersh
     } else if (!since || progress.match_index >= store.floor()) {
       since = lacked <= commit ? store.time_at(lacked) : context.wall;
     }
-    // A follower that cannot write what it has taken answers nothing, so its position is unknown.
+    // A follower that cannot persist the entries it accepted never replies, so its progress is
+    // unknown.
     const bool is_stuck =
         progress.match_index < commit && context.peers().is_full(voter, context.now);
     const bool may_lack_room = is_served_by(context, facts, voter, commit) || is_stuck;
@@ -160,8 +169,7 @@ void CatchUp::watch_followers(const Context& context, const Membership& membersh
   }
 }
 
-/// The last committed entry that is held by a majority of healthy members without `follower`; 0:
-/// there is none.
+/// Returns the last committed index stored on a healthy majority that excludes `follower`, or 0.
 LogIndex CatchUp::held_without(const Context& context, NodeId follower) const {
   SNOWFLK_ASSERT(context.leads());
   SNOWFLK_ASSERT(follower != context.options.self);
@@ -207,10 +215,11 @@ bool CatchUp::on_rebuild(const Context& context, const Membership& membership, N
   if (request.members != wire::members_hash(context.options.voters)) return false;
   if (!context.members.has(from)) return false;
   const LogEnd end{context.raft->log().last_term(), context.raft->log().last_index()};
-  // The node may have acknowledged entries of a later leader, so this leader steps down. Even if it
-  // has not, the next election brings a term that is late enough.
+  // The corrupt node may have acknowledged entries from a later leader, so step down. Even if it
+  // has not, the rebuild needs a leader with a high enough term, which requires an election.
   if (request.last_term > end.term) return true;
-  const Instant until = context.now + context.options.election_timeout_max * 8;
+  const Instant until =
+      context.now + context.options.election_timeout_max * kRebuildRequestTimeouts;
   const LogEnd needed = rebuilds_.ask(from, request.token, end, until);
   context.send(from, wire::RebuildReply{.token = request.token,
                                         .last_log_term = needed.term,
@@ -227,7 +236,7 @@ ReadResult CatchUp::on_read(const Context& context, const ReadDone& input) {
   if (status == bitcask::ReadStatus::rot && sender_.rotten_is_in(context.records().keydir())) {
     return ReadResult::of(status, sender_);
   }
-  sender_.end(context.store);  // The install begins again.
+  sender_.end(context.store);  // The transfer is restarted later.
   return {status};
 }
 

@@ -1,5 +1,8 @@
-// What a leader does for followers that are behind: it keeps a bounded part of its log for them,
-// and sends its snapshot (§7) to one that lacks entries which the log does not hold any more.
+// Leader-side support for lagging followers. The leader retains a bounded amount of log for them,
+// and sends its snapshot (§7) to a follower that needs compacted entries.
+//
+// One snapshot is sent at a time. A transfer that pins too much disk space is aborted, so that a
+// slow follower cannot fill the leader's disk.
 #pragma once
 
 #include <optional>
@@ -14,46 +17,48 @@
 
 namespace snowflk::node {
 
-/// A copyable value.
 class CatchUp {
  public:
-  /// What other owners know.
+  /// Status supplied by other components.
   struct Facts {
     bool is_full = false;
-    bool is_in_doubt = false;   // No majority has confirmed this node's state.
-    bool has_snapshot = false;  // and it is intact
+    bool is_in_doubt = false;   // this node's state may have diverged
+    bool has_snapshot = false;  // an intact snapshot exists
   };
 
-  /// Forgets the last install and the log that it needed, because the store is opened again.
+  /// Resets the snapshot transfer and its log retention. Called when the store is reopened.
   void cancel();
-  /// Ends it while the store stays open.
+  /// Ends the snapshot transfer and unpins its files.
   void end_install(bitcask::Store& store) { sender_.end(store); }
 
-  // ---- What is kept (kept_log.cpp) -----------------------------------------------------------
+  // ---- Log retention (kept_log.cpp) ----------------------------------------------------------
 
-  /// All entries after this one stay in the log.
+  /// Returns the highest index that may be compacted.
   [[nodiscard]] LogIndex kept_after(const Context& context, const DiskRoom& room) const;
-  /// Whether files stay only for followers. To be called in each step, before bound_what_is_kept().
+  /// Whether files are retained only for followers. Call in every step, before
+  /// `bound_what_is_kept()`.
   bool keeps_files(const Context& context, const DiskRoom& room);
-  /// Gives up an install for which too much would have to stay.
+  /// Aborts the snapshot transfer if it pins too much log or disk space.
   void bound_what_is_kept(const Context& context, const DiskRoom& room);
-  /// No snapshot and no merge is due, so the files of an install that was given up are gone.
+  /// Called when compaction is idle, which means that an aborted transfer's files have been
+  /// removed.
   void on_merged() { laggards_.merged(); }
 
-  // ---- Installs (catch_up.cpp) ---------------------------------------------------------------
+  // ---- Snapshot transfers (catch_up.cpp) -----------------------------------------------------
 
-  /// Begins, continues or ends an install.
+  /// Starts, advances or ends a snapshot transfer.
   void go_on(const Context& context, const Membership& membership, const Facts& facts);
   /// Returns whether the follower has installed the snapshot. The caller then tells Raft.
   [[nodiscard]] bool on_reply(const Context& context, NodeId from,
                               const wire::InstallSnapshotReply& reply);
   void on_no_room(const Context& context, NodeId from, const wire::NoRoom& said);
-  /// A damaged node asks for a snapshot (rebuild.hpp). Returns whether this leader must step down.
+  /// Handles a corrupt node's snapshot request (rebuild.hpp). Returns true if the leader must step
+  /// down.
   [[nodiscard]] bool on_rebuild(const Context& context, const Membership& membership, NodeId from,
                                 const wire::Rebuild& request);
-  /// Whether this node leads, and a follower that is connected waits for a snapshot.
+  /// Whether this node is the leader and a connected follower needs a snapshot.
   [[nodiscard]] static bool owes_snapshot(const Context& context);
-  /// Whether a damaged node needs a newer snapshot than the last one, and one taken now would do.
+  /// Whether a corrupt node needs a newer snapshot, and one taken now would be recent enough.
   [[nodiscard]] bool rebuild_waits(const Context& context) const {
     return rebuilds_.waits_for(context.store.snapshot(), context.replica.applied());
   }
@@ -62,7 +67,7 @@ class CatchUp {
 
   [[nodiscard]] const SnapshotSender& sender() const { return sender_; }
   [[nodiscard]] const Laggards& laggards() const { return laggards_; }
-  /// A sentence; empty unless it refuses to send a snapshot.
+  /// Why the leader refuses to send a snapshot. Empty if it does not.
   [[nodiscard]] const std::string& refusal() const { return refused_.reason; }
 
   void check_invariants(const Context& context) const {
@@ -87,8 +92,8 @@ class CatchUp {
   Laggards laggards_;
   Rebuilds rebuilds_;
   RefusedInstall refused_;
-  NodeId last_helped_;               // to whom the last snapshot was sent
-  std::size_t helped_segments_ = 0;  // of the log, which last_helped_ may still lack
+  NodeId last_helped_;               // recipient of the last snapshot
+  std::size_t helped_segments_ = 0;  // extra log segments that may be retained while it catches up
   SNOWFLK_STATE(sender_, laggards_, rebuilds_, refused_, last_helped_, helped_segments_);
 };
 

@@ -9,16 +9,16 @@
 namespace snowflk::node {
 namespace {
 
-/// A snapshot is worth it when so many segments can leave the log. At rest, one is enough.
+/// Take a snapshot once this many segments can be compacted. One is enough on an idle node.
 constexpr std::size_t kSegmentsMin = 2;
-/// So many sealed segments stay in the log for followers that are a little behind.
+/// Sealed segments retained for slightly lagging followers.
 constexpr std::size_t kSegmentsForFollowers = 1;
-/// So many stay while peers may ask for repairs. Each start seals a segment.
+/// Sealed segments retained while peers may request repairs. Every restart seals a segment.
 constexpr std::size_t kSegmentsForRepairs = 3;
-/// If keeping those segments would hold back more than this many, none is kept.
+/// If retaining those segments would pin more than this many in total, none are retained.
 constexpr std::size_t kSegmentsInstead = 8;
 
-/// What the node knows besides the keys, after the last entry that was applied.
+/// Encodes the snapshot's non-key state, as of the last applied entry.
 std::vector<std::byte> snapshot_state(const Context& context, const Membership& membership,
                                       WallTime last_stamp) {
   const LogIndex applied = context.replica.applied();
@@ -48,8 +48,8 @@ std::vector<std::byte> snapshot_state(const Context& context, const Membership& 
   return encoded;
 }
 
-/// A type's snapshot from before kWholeStateSince is read by position. Once it is replaced, fields
-/// may change places.
+/// Whether a user-defined type's snapshot still uses the positional encoding from before
+/// `kWholeStateSince`. The type's fields can be reordered only after it has been replaced.
 bool snapshot_lacks_shape(const Context& context, const Versions& versions) {
   const LogIndex snapshot = context.store.snapshot();
   if (context.replica.machine().typed() == nullptr || snapshot == LogIndex{}) return false;
@@ -57,8 +57,8 @@ bool snapshot_lacks_shape(const Context& context, const Versions& versions) {
   return version >= machine::kWholeStateSince && snapshot < since;
 }
 
-/// Whether the log has entries from before the last upgrade of a user's type. They leave it soon,
-/// so that the older version can be removed from the program.
+/// Whether the log has entries from before the last upgrade of a user-defined type. They are
+/// compacted early, so that support for the old version can be removed from the program.
 bool log_has_older_type(const Context& context) {
   return context.store.floor() < context.replica.machine().upgraded_at();
 }
@@ -99,14 +99,14 @@ Compactor::Outcome Compactor::go_on(const Context& context, const Membership& me
                       snapshot_state(context, membership, facts.last_stamp), merges_.take_ready(),
                       records, store);
   }
-  // Each snapshot lets segments leave the log, and only these can be merged.
+  // Only segments that a snapshot has removed from the Raft log can be merged.
   const bool idle =
       !is_merging() && snapshots_.step() == bitcask::SnapshotStep::idle && store.can_edit();
   const ManualCompaction manual = manual_;
   if (idle) begin_merge_if_due(context, facts.room.is_full, room);
   const bool was_merging = is_merging();
   if (merges_.go_on(context.now, records, store, out)) outcome.has_more_work = true;
-  // The files of a merge count only when a snapshot lists them.
+  // A merge's output takes effect only with the next snapshot.
   if ((was_merging && !is_merging()) || manual_ != manual) outcome.has_more_work = true;
   if (context.options.copies_hints) {
     hint_copies_.go_on(facts.files, !facts.room.is_full && !snapshots_.is_distrusted(), store, out);
@@ -119,7 +119,7 @@ Compactor::Outcome Compactor::go_on(const Context& context, const Membership& me
   return outcome;
 }
 
-/// What stays of the log, so that followers need no snapshot.
+/// Returns how much log to retain so that followers can catch up without a snapshot.
 bitcask::Snapshots::Kept Compactor::kept_of_log(const Context& context, const Facts& facts) const {
   SNOWFLK_ASSERT(facts.kept_after <= context.replica.applied());
   if (context.options.compacts_on_request) return {.after = released_};
@@ -130,10 +130,10 @@ bitcask::Snapshots::Kept Compactor::kept_of_log(const Context& context, const Fa
   const bitcask::Snapshots::Kept kept{
       .after = facts.kept_after,
       .segments = for_repairs ? kSegmentsForRepairs : kSegmentsForFollowers};
-  // The log can be cut only before a segment that no later entry precedes. After a truncation, the
-  // last such place before the kept segments may lie far back.
+  // The log can only be cut at a segment boundary that no retained entry precedes. After a
+  // truncation, the nearest such boundary may be far before the retained segments.
   const bitcask::Store& store = context.store;
-  if (expects_repairs_until_ == kNever) return kept;  // Without a leader, repairs come first.
+  if (expects_repairs_until_ == kNever) return kept;  // No leader yet: retain the log for repairs.
   if (store.sealed_segments() <= kSegmentsInstead) return kept;
   const std::size_t staying =
       store.leaving_segments(kept.after, 0) - store.leaving_segments(kept.after, kept.segments);
@@ -145,7 +145,7 @@ bool Compactor::snapshot_is_due(const Context& context, const Membership& member
   const bitcask::Store& store = context.store;
   const LogIndex applied = context.replica.applied();
   if (applied == LogIndex{} || snapshots_.step() != bitcask::SnapshotStep::idle) return false;
-  // After a start, a node with a snapshot may not know yet that the cluster allows snapshots.
+  // Check this before can_compact(), which may be false for a while after a restart.
   if (snapshots_.is_distrusted()) return true;
   if (!membership.can_compact(context.options, *context.raft)) return false;
   if (snapshot_lacks_shape(context, membership.versions())) return true;
@@ -158,7 +158,7 @@ bool Compactor::snapshot_is_due(const Context& context, const Membership& member
   if (!facts.room.is_full && snapshots_.wastes_space(context.records(), store)) return true;
   const bool hurries = store.is_quiet() || facts.room.is_full || store.is_retiring();
   const std::size_t worth_it = hurries ? 1 : kSegmentsMin;
-  // Each changed key takes memory, and a start applies each later entry again.
+  // Also bound the memory for tracking changed keys, and the entries replayed at startup.
   const NodeBounds& bounds = context.options.bounds;
   return store.leaving_segments(kept.after, kept.segments) >= worth_it ||
          !merges_.ready().empty() || context.records().changes() >= bounds.snapshot_changes_max ||
@@ -178,7 +178,7 @@ void Compactor::begin_merge_if_due(const Context& context, bool is_full, u64 roo
     manual_ = ManualCompaction::none;  // The last merge has found nothing to do.
   }
   if (context.options.compacts_on_request && !compacts_all()) return;
-  // Deletions take too little of the log to cause a snapshot.
+  // Deletions create garbage but too little log to trigger a snapshot, so also check when idle.
   const bool has_garbage = store.is_quiet() && merges_.is_outdated(context.records());
   if (merged_after_ == store.snapshots() && !has_garbage) return;
   merged_after_ = store.snapshots();
@@ -202,8 +202,8 @@ void Compactor::renew_snapshot(const Context& context) {
   snapshots_.distrust();
 }
 
-/// Nodes find damage in their logs when they start, and often start together. So a node keeps more
-/// of its log after a start or a peer's question, until it has known a leader for a while.
+/// Nodes detect log corruption at startup, and often restart together. After a start or a repair
+/// request, a node therefore retains extra log until it has known a leader for a while.
 void Compactor::expect_repairs(const Context& context) {
   if (!context.options.repairs) return;
   const Duration wait = context.options.election_timeout_max * limits::kRepairWaitTimeouts;

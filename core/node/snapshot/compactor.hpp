@@ -1,4 +1,8 @@
-// Keeps the directory small: decides when a snapshot or a merge begins, and moves them on.
+// Schedules and drives compaction, which bounds disk usage and recovery time.
+//
+// A snapshot writes the keydir to hint files without copying values, and lets segments be dropped
+// from the Raft log. They remain as data files until a merge has copied their live records. Both
+// run incrementally. Invariant: compacted index <= snapshot index <= applied index.
 #pragma once
 
 #include <vector>
@@ -11,10 +15,9 @@
 
 namespace snowflk::node {
 
-/// A copyable value.
 class Compactor {
  public:
-  /// What other owners know.
+  /// Status supplied by other components.
   struct Facts {
     DiskRoom room;
     LogIndex kept_after;         // Followers need the entries after this one.
@@ -23,37 +26,38 @@ class Compactor {
     std::span<const bitcask::FoundFile> files;
   };
   struct Outcome {
-    bool has_more_work = false;  // It can go on at once.
-    bool is_at_rest = false;     // No snapshot and no merge is due.
-    bool took_snapshot = false;  // Entries up to the store's floor have left the log.
+    bool has_more_work = false;  // poll again immediately
+    bool is_at_rest = false;     // no snapshot or merge is running or due
+    bool took_snapshot = false;  // the log was compacted up to the store's floor()
   };
 
   void start(const Context& context, bool last_hint_lacks_rows) {
     seen_snapshots_ = context.store.snapshots();
     if (last_hint_lacks_rows) snapshots_.found_state_hint();
   }
-  /// Forgets the work that was under way. REQUIRES: the disk has ended it.
+  /// Cancels any snapshot or merge. REQUIRES: no disk operation is in flight.
   void cancel();
 
-  /// Does a bounded piece of the work. REQUIRES: the node runs, and its options let it compact.
+  /// Does a bounded amount of work. REQUIRES: the node is running, and `Options::compacts` is set.
   [[nodiscard]] Outcome go_on(const Context& context, const Membership& membership,
                               const Facts& facts);
   /// Takes a snapshot soon, and then merges every file with dead records.
   void compact_all(const Context& context, const Membership& membership);
-  /// Lets the entries up to `up_to` leave the log, as Compact::up_to says.
+  /// Allows the log to be compacted up to `up_to`; see `Compact::up_to`.
   void release_log(const Context& context, LogIndex up_to);
   /// Replaces a damaged snapshot. The state in memory is intact, so this needs no peer.
   void renew_snapshot(const Context& context);
   /// Keeps more of the log for a while, because peers may ask for repairs.
   void expect_repairs(const Context& context);
 
-  /// The background lane is done up to `up_to`.
+  /// Handles the completion of background disk operations up to sequence number `up_to`.
   void on_done(const Context& context, u64 up_to);
-  /// Whether the refused operation was for the copy of a hint, which the node can do without.
+  /// Handles a failed disk operation. Returns true if it was on an optional hint file copy.
   bool on_copy_refused(const DiskRefused& input) {
     return hint_copies_.on_refused(input.sequence, input.error);
   }
-  /// Whether it was for a snapshot or a merge, which then wait for room.
+  /// Handles a failed disk operation. Returns true if it belongs to a snapshot or merge, which then
+  /// waits for free space.
   bool on_refused(const DiskRefused& input) {
     return snapshots_.on_refused(input.sequence, input.error) ||
            merges_.on_refused(input.sequence, input.error);
@@ -79,7 +83,7 @@ class Compactor {
   [[nodiscard]] bool has_intact_snapshot(const bitcask::Store& store) const {
     return store.snapshot() != LogIndex{} && !snapshots_.is_distrusted();
   }
-  /// Whether the snapshot is damaged, and the disk has refused a new one.
+  /// Whether the snapshot is corrupt and there is no space for a new one.
   [[nodiscard]] bool lacks_room_to_renew(const bitcask::Store& store) const {
     return snapshots_.is_distrusted() && (snapshots_.deadline() != kNever || store.lacks_space());
   }
@@ -91,7 +95,7 @@ class Compactor {
   }
 
  private:
-  /// How far compact_all() has come.
+  /// The current stage of compact_all().
   enum class ManualCompaction : u8 { none, snapshot, merge };
 
   [[nodiscard]] bitcask::Snapshots::Kept kept_of_log(const Context& context,
@@ -104,11 +108,11 @@ class Compactor {
   bitcask::Snapshots snapshots_;
   bitcask::Merges merges_;
   bitcask::HintCopies hint_copies_;
-  u64 merged_after_ = 0;  // how many snapshots there were when the last merge began
+  u64 merged_after_ = 0;  // snapshot count when the last merge started
   u64 seen_snapshots_ = 0;
   ManualCompaction manual_ = ManualCompaction::none;
-  LogIndex manual_at_;  // the last entry that was applied when it began
-  LogIndex released_;   // by release_log()
+  LogIndex manual_at_;  // applied index when compact_all() was called
+  LogIndex released_;   // highest index passed to release_log()
   Instant expects_repairs_until_;
   SNOWFLK_STATE(snapshots_, merges_, hint_copies_, merged_after_, seen_snapshots_, manual_,
                 manual_at_, released_, expects_repairs_until_);

@@ -85,7 +85,7 @@ std::optional<InstallCheckpoint> CheckpointSearch::go_on(bitcask::Store& store,
   return found;
 }
 
-/// False: no file is left that could hold a checkpoint.
+/// Starts reading the next candidate file. Returns false if none is left.
 bool CheckpointSearch::read_next(bitcask::Output out) {
   SNOWFLK_ASSERT(!reader_.busy());
   while (at_ > 0) {
@@ -114,7 +114,7 @@ std::optional<InstallCheckpoint> CheckpointSearch::claim() {
     return std::tie(a.file, a.size) < std::tie(b.file, b.size);
   };
   std::ranges::sort(named, less);
-  // After an install the manifest lists these files, and after a drop some are gone.
+  // Reject a stale checkpoint, whose files have since been installed or deleted.
   if (!std::ranges::includes(unlisted_, named, less)) return std::nullopt;
   std::erase_if(unlisted_,
                 [&](const auto& one) { return std::ranges::binary_search(named, one, less); });

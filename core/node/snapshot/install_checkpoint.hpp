@@ -1,7 +1,8 @@
-// How much of a leader's snapshot is durable here, so that an install goes on after a restart.
+// Records how much of a leader's snapshot is durable here, so that the transfer can resume after a
+// restart.
 //
-// A checkpoint is the state of a hint without rows. No manifest lists that hint, nor the files that
-// it names.
+// A checkpoint is stored as the state section of a hint file without rows. The manifest lists
+// neither that file nor the files that the checkpoint refers to.
 //
 //   checkpoint = 0 | sender | index | term | next_part | count of merged files | file*
 //   file       = number | bytes        the merged files, then the hints. All fields are u64
@@ -19,10 +20,10 @@ struct InstallCheckpoint {
   NodeId from{};
   LogIndex index{};  // the last entry that the snapshot includes
   Term term{};
-  u64 next_part = 0;  // all before it are in these files
+  u64 next_part = 0;  // all earlier chunks are stored in the files below
   std::vector<bitcask::ManifestFile> merged{};
   std::vector<bitcask::ManifestFile> hints{};
-  u64 file = 0;  // the hint that holds the checkpoint; 0: none. Not written
+  u64 file = 0;  // number of the hint file that holds the checkpoint, or 0; not encoded
   SNOWFLK_STATE(from, index, term, next_part, merged, hints, file);
 
   /// `merged` and `hints` together.
@@ -30,19 +31,19 @@ struct InstallCheckpoint {
 };
 
 std::vector<std::byte> encode_checkpoint(const InstallCheckpoint& checkpoint);
-/// Any bytes are allowed.
+/// Returns nullopt if `bytes` is not a valid checkpoint. Safe on arbitrary input.
 std::optional<InstallCheckpoint> decode_checkpoint(Bytes bytes);
 
-/// Looks for the newest checkpoint among the files that a start has found unlisted. Removes those
-/// that it does not name. A copyable value.
+/// At startup, finds the newest checkpoint among the files that the manifest does not list, and
+/// removes the unlisted files that it does not refer to.
 class CheckpointSearch {
  public:
-  /// `unlisted`: merged files and hints, ascending.
+  /// `unlisted` holds merged files and hint files, sorted.
   void begin(std::vector<bitcask::FoundFile> unlisted);
   [[nodiscard]] bool active() const { return !unlisted_.empty(); }
   /// Returns the checkpoint once it is found.
   std::optional<InstallCheckpoint> go_on(bitcask::Store& store, bitcask::Output out);
-  /// False: the read belongs to another part.
+  /// Handles a completed disk read. Returns false if another component issued it.
   bool on_read(bitcask::DiskReadId id, std::expected<Bytes, bitcask::DiskError> bytes,
                bitcask::Output out) {
     return reader_.on_read(id, bytes, out);
@@ -53,7 +54,7 @@ class CheckpointSearch {
   std::optional<InstallCheckpoint> claim();
 
   std::vector<bitcask::FoundFile> unlisted_;
-  std::size_t at_ = 0;  // the one that is read; it counts down
+  std::size_t at_ = 0;  // index of the file being read; counts down
   bitcask::RangeReader reader_;
   SNOWFLK_STATE(unlisted_, at_, reader_);
 };

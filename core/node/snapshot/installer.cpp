@@ -6,10 +6,11 @@
 namespace snowflk::node {
 namespace {
 
-/// A follower waits for room as long as a snapshot would take at 125 MB a second.
+/// Before deleting its data, a follower waits for free space as long as a transfer would take at
+/// 125 MB/s.
 constexpr Duration kWaitPerByte{8};
 
-/// Whether the others hold all that this node may have acknowledged, and can rebuild it.
+/// Whether a majority has every committed entry that this node may hold, and can rebuild it.
 bool can_do_without_data(const Context& context, const wire::Behind& told,
                          const Installer::Facts& facts) {
   if (!facts.may_drop_data || told.held_index == LogIndex{}) return false;
@@ -28,7 +29,7 @@ void Installer::cancel(const Options& options) {
 void Installer::on_part(const Context& context, NodeId from, const wire::InstallSnapshot& message,
                         const std::optional<StatePiece>& piece) {
   SNOWFLK_ASSERT(context.phase == Phase::running);
-  // Only the leader of this term counts. Its heartbeats say who that is.
+  // Accept chunks only from the current leader, as learned from its heartbeats.
   if (message.term != context.term() || context.raft->leader() != from) return;
   const LogIndex index = message.last_included_index;
   if (context.has_entry(index, message.last_included_term)) {
@@ -71,7 +72,7 @@ bool Installer::on_behind(const Context& context, NodeId from, const wire::Behin
   const Duration lasted = shortage_.lasts(
       context.now, {.last = context.store.last_index(), .part = receiver_.next_part()}, timeout);
   if (lasted < timeout) return false;
-  // The leader's data may have shrunk, and fit into the room of the parts received so far.
+  // The leader's data may have shrunk enough to fit in the space of the chunks received so far.
   const u64 received = receiver_.bytes();
   if (for_snapshot && told.bytes <= received && receiver_.can_drop() &&
       shortage_.tries(told.bytes)) {

@@ -1,15 +1,15 @@
-// Receives a leader's snapshot (§7), and replaces the node's state by it.
+// The follower side of InstallSnapshot (§7): receives a snapshot and replaces the node's state.
 //
-// The follower keeps its term and its vote. It needs none of its log: if its log had the last entry
-// of the snapshot, it would need no snapshot, and entries after another one there are not
-// committed.
+// The follower keeps its term and vote but discards its whole log. If the log contained the
+// snapshot's last entry, no snapshot would be needed; if it has a conflicting entry there, the
+// entries after it are uncommitted.
 //
-// A follower without room for the snapshot may drop its data if a majority without it holds a
-// committed entry that it lacks. Each committed entry in its own log comes before that one, so that
-// majority has them all. And its members never drop theirs for that entry or an earlier one,
-// because they do not lack it. So among the followers that drop their data, take the one that
-// relied on the latest entry: the majority that it relied on still has its data. Until it is
-// rebuilt (rebuild.hpp), the follower counts nowhere.
+// A follower without space for the snapshot may delete its data first, provided that a majority
+// excluding it stores a committed entry E that it lacks. This is safe. Every committed entry in its
+// log precedes E, so that majority has them all. Members of that majority never delete their data
+// on account of E or an earlier entry, because they do not lack it. If several followers delete
+// their data, the majority behind the latest such E therefore still has its data. The follower is
+// part of no quorum until it is rebuilt (rebuild.hpp).
 #pragma once
 
 #include <optional>
@@ -23,40 +23,39 @@
 
 namespace snowflk::node {
 
-/// A copyable value.
 class Installer {
  public:
-  /// What other owners know when a leader says that the node is behind.
+  /// Status supplied by other components for handling a `Behind` message.
   struct Facts {
     bool is_merging = false;
-    bool refuses_entries = false;  // for lack of room
-    bool may_drop_data = false;    // Its options allow it, and it does not stop.
-    bool can_be_rebuilt = false;   // It is damaged, and a snapshot up to the held entry would do.
+    bool refuses_entries = false;  // rejecting entries for lack of space
+    bool may_drop_data = false;    // the options allow it, and the node is not stopping
+    bool can_be_rebuilt = false;   // corrupt, and a snapshot at `held_index` would be recent enough
     u64 reserve_bytes = 0;
   };
 
   explicit Installer(const Options& options) : receiver_(options.segment_bytes) {}
-  /// Looks for what an earlier incarnation has received.
+  /// Starts searching for a snapshot that was partially received before the restart.
   void start(const Context& context) { search_.begin(context.store.recovered().unlisted); }
-  /// Forgets the work that was under way. REQUIRES: the disk has ended it.
+  /// Cancels the transfer. REQUIRES: no disk operation is in flight.
   void cancel(const Options& options);
 
-  /// A part for a running node.
+  /// Handles a snapshot chunk on a running node, after checking its term and sender.
   void on_part(const Context& context, NodeId from, const wire::InstallSnapshot& message,
                const std::optional<StatePiece>& piece);
-  /// A part that the caller has accepted.
+  /// Stores a chunk that the caller has already validated.
   void take_part(const Context& context, NodeId from, const wire::InstallSnapshot& message,
                  const std::optional<StatePiece>& piece);
-  /// Returns whether the node must drop its data to make room.
+  /// Returns true if the node must delete its data to make space for a snapshot.
   [[nodiscard]] bool on_behind(const Context& context, NodeId from, const wire::Behind& told,
                                const Facts& facts);
 
-  /// Goes on with the search of start(). To be called before go_on().
+  /// Advances the search begun by start(). Must be called before `go_on()`.
   void resume(const Context& context);
-  /// Writes what has come, and asks for the next part in `term`. Returns whether there is more to
-  /// do at once. If is_installing() afterwards, the node must leave Raft.
+  /// Writes received data and requests the next chunk, using `term` in the reply. Returns true if
+  /// more work is ready. If is_installing() is true afterwards, the node must leave Raft.
   [[nodiscard]] bool go_on(const Context& context, Term term);
-  /// Lets the store switch to the snapshot. REQUIRES: is_installing(); the store is at rest.
+  /// Switches the store to the snapshot. REQUIRES: is_installing(), and the store is quiescent.
   void install(const Context& context) const;
 
   void on_done(const Context& context, u64 up_to) { receiver_.on_done(up_to, context.out()); }
@@ -68,14 +67,14 @@ class Installer {
   }
   [[nodiscard]] Instant deadline() const { return receiver_.deadline(); }
 
-  /// Whether it has a part of a snapshot, or all of it.
+  /// Whether a snapshot has been partially or fully received.
   [[nodiscard]] bool is_active() const { return receiver_.active(); }
-  /// Whether the node starts again from the snapshot, and takes part in nothing until then.
+  /// Whether the node has left Raft to restart from the received snapshot.
   [[nodiscard]] bool is_installing() const {
     return receiver_.step() == SnapshotReceiver::Step::installing;
   }
   [[nodiscard]] bool lacks_space() const { return receiver_.lacks_space(); }
-  /// A sentence; empty unless it refuses a snapshot.
+  /// Why the node rejects the leader's snapshot. Empty if it does not.
   [[nodiscard]] const std::string& refusal() const { return refused_.reason; }
 
   void check_invariants() const {

@@ -1,4 +1,4 @@
-// The bound on what a leader keeps for its followers.
+// Limits how much log a leader retains for lagging followers.
 #include <algorithm>
 
 #include "core/base/assert.hpp"
@@ -7,9 +7,9 @@
 namespace snowflk::node {
 namespace {
 
-/// A follower that lacks more than so many sealed segments gets a snapshot.
+/// A follower that lags by more sealed segments than this gets a snapshot.
 constexpr std::size_t kSegmentsForOne = 8;
-/// A leader that is short of room keeps no more log for followers than so many times its reserve.
+/// Limit on the retained log when disk space is low, as a multiple of the reserve size.
 constexpr u64 kReservesWhenShort = 2;
 
 /// How many sealed segments have entries after `index`.
@@ -24,8 +24,8 @@ void CatchUp::cancel() {
   helped_segments_ = 0;
 }
 
-/// Entries that are not applied stay in any case, so they do not count. They may wait for just this
-/// follower.
+/// Unapplied entries do not count towards the limit. They cannot be compacted anyway, and may need
+/// this very follower in order to commit.
 bool CatchUp::may_keep_log_after(const Context& context, const DiskRoom& room,
                                  LogIndex index) const {
   const bitcask::Store& store = context.store;
@@ -63,9 +63,9 @@ bool CatchUp::keeps_files(const Context& context, const DiskRoom& room) {
                                             sealed_after(store, context.replica.applied()) + 2;
 }
 
-/// The log after the snapshot is kept during an install, or the follower would need one snapshot
-/// after another. But if it grows by more than the snapshot, the follower is slower than the
-/// clients.
+/// The log after the snapshot is retained during a transfer, or the follower would need one
+/// snapshot after another. If it grows by more than the snapshot's size, the follower cannot keep
+/// up with the write rate.
 void CatchUp::bound_what_is_kept(const Context& context, const DiskRoom& room) {
   if (!sender_.active()) return;
   const bool is_stuck = laggards_.is_stuck(context.now, context.store.is_quiet());

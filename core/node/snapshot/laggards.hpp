@@ -1,5 +1,5 @@
-// What a leader knows of followers that are behind: since when, who has no room, and whose install
-// it has given up.
+// The leader's bookkeeping for lagging followers: how long they have lagged, whether they are out
+// of space, and the backoff after aborted snapshot transfers.
 #pragma once
 
 #include <algorithm>
@@ -11,15 +11,14 @@
 
 namespace snowflk::node {
 
-/// A copyable value.
 class Laggards {
  public:
   struct Follower {
     NodeId id;
-    std::optional<WallTime> lacks_since{};  // the stamp of the first committed entry that it lacks
-    Instant no_log_until{};                 // it has no room for entries
-    Instant no_snapshot_until{};            // nor for a snapshot
-    Instant paused_until{};                 // until then, only an idle leader begins an install
+    std::optional<WallTime> lacks_since{};  // timestamp of its first missing committed entry
+    Instant no_log_until{};                 // assumed to have no space for entries until then
+    Instant no_snapshot_until{};            // send it no snapshot until then
+    Instant paused_until{};                 // until then, only an idle leader starts a transfer
     SNOWFLK_STATE(id, lacks_since, no_log_until, no_snapshot_until, paused_until);
   };
 
@@ -32,7 +31,7 @@ class Laggards {
     return found != followers_.end() ? *found : Follower{.id = member};
   }
 
-  /// Whether it is time to look at the followers again. What was known in other terms is forgotten.
+  /// Whether the periodic check of followers is due. Clears the followers when the term changes.
   bool is_due(Instant now, Duration every, Term term) {
     if (term != term_) {
       followers_.clear();
@@ -44,17 +43,19 @@ class Laggards {
     return true;
   }
 
-  /// Notes that an install was given up. No other begins before merged(): it would hold on to the
-  /// same obsolete files. The merges should have ended by `merged_by`.
+  /// Records an aborted transfer. No new one starts before merged(), because it would pin the same
+  /// obsolete files. The merges are expected to finish by `merged_by`.
   void give_up(NodeId voter, Instant paused_until, Instant merged_by) {
     of(voter).paused_until = paused_until;
     merged_by_ = merged_by;
   }
-  /// No snapshot and no merge is due.
+  /// Called when compaction is idle. Allows new transfers.
   void merged() { merged_by_ = kNever; }
-  /// A full disk may never take the next snapshot. An idle leader then sends the one that it has.
+  /// Whether an idle leader should stop waiting for compaction, which may never finish on a full
+  /// disk, and send its existing snapshot.
   [[nodiscard]] bool is_stuck(Instant now, bool quiet) const { return quiet && now >= merged_by_; }
-  /// Whether an install may begin. `quiet`: the leader is idle, so an install holds back no files.
+  /// Whether a transfer may start. `quiet` means that the leader is idle, so pinning files costs
+  /// nothing.
   [[nodiscard]] bool may_begin(NodeId voter, Instant now, bool quiet) const {
     const Follower follower = of(voter);
     const bool awaits_merges = merged_by_ != kNever && !is_stuck(now, quiet);
@@ -66,7 +67,7 @@ class Laggards {
   std::vector<Follower> followers_;
   Term term_;
   Instant look_at_;
-  Instant merged_by_ = kNever;  // never: no install waits for merges
+  Instant merged_by_ = kNever;  // kNever unless transfers are waiting for merges
   SNOWFLK_STATE(followers_, term_, look_at_, merged_by_);
 };
 

@@ -1,9 +1,11 @@
-// A node whose damage cannot be patched replaces all its data by a snapshot of the leader.
+// Rebuild: a node that cannot be repaired in place replaces all its data with the leader's
+// snapshot.
 //
-// Others count on the entries that it has acknowledged, and it no longer knows which those are. But
-// it knows its term, and it acknowledges nothing more. So it asks a leader of that term or a later
-// one where its log ends. A snapshot that reaches so far is at least as up-to-date as the damaged
-// log (§5.4.1), and is committed. With it, the node keeps every promise.
+// The cluster relies on the entries that the node has acknowledged, but the node no longer knows
+// which those are. It does know its term, and it acknowledges nothing further. It therefore asks a
+// leader of that term or a later one for the leader's last log position. A snapshot that reaches
+// this position is committed, and at least as up-to-date as the corrupt log (§5.4.1), so installing
+// it loses no committed entry.
 #pragma once
 
 #include <algorithm>
@@ -15,7 +17,7 @@
 
 namespace snowflk::node {
 
-/// Ordered as §5.4.1 orders logs.
+/// The last position of a log, ordered by the up-to-date rule of §5.4.1.
 struct LogEnd {
   Term term{};
   LogIndex index{};
@@ -23,15 +25,15 @@ struct LogEnd {
   friend constexpr auto operator<=>(const LogEnd&, const LogEnd&) = default;
 };
 
-/// What the damaged node knows. A copyable value.
+/// Rebuild state on the corrupt node.
 struct Rebuild {
   u64 token = 0;
-  Instant ask_at = kNever;         // never: no snapshot is wanted yet
-  std::optional<LogEnd> needed{};  // as a leader has answered
-  Term sender_term{};              // of the leader whose parts come
+  Instant ask_at = kNever;         // time of the next request; kNever if no rebuild is needed yet
+  std::optional<LogEnd> needed{};  // position that the snapshot must reach, according to a leader
+  Term sender_term{};              // term of the leader that is sending the snapshot
   SNOWFLK_STATE(token, ask_at, needed, sender_term);
 
-  /// Reaching the log end of any one answer is enough, so the lowest counts.
+  /// The position from any one reply is sufficient, so keep the lowest.
   void hear(const wire::RebuildReply& reply) {
     const LogEnd end{reply.last_log_term, reply.last_log_index};
     if (reply.token == token) needed = std::min(needed.value_or(end), end);
@@ -39,11 +41,11 @@ struct Rebuild {
   [[nodiscard]] bool accepts(const LogEnd& snapshot) const { return needed && snapshot >= *needed; }
 };
 
-/// What a leader has answered to damaged nodes. A copyable value.
+/// The rebuild requests that a leader has answered.
 class Rebuilds {
  public:
-  /// Returns the log end that the node's snapshot must reach: `end`, that of the leader's log, when
-  /// the token was first seen. The request is forgotten at `until`.
+  /// Returns the position that the node's snapshot must reach: the leader's log `end` when `token`
+  /// was first seen. The request expires at `until`.
   LogEnd ask(NodeId node, u64 token, const LogEnd& end, Instant until) {
     const auto known = std::ranges::find(asked_, node, &Asked::node);
     const bool same = known != asked_.end() && known->token == token;
@@ -55,19 +57,19 @@ class Rebuilds {
   void forget(NodeId node) {
     std::erase_if(asked_, [&](const Asked& asked) { return asked.node == node; });
   }
-  /// Also forgets what was answered in other terms.
+  /// Removes requests that have expired or were answered in another term.
   void expire(Instant now, Term term) {
     std::erase_if(asked_, [&](const Asked& asked) {
       return asked.until <= now || asked.needed.term != term;
     });
   }
 
-  /// The entry that a snapshot for `node` must include; 0: it has not asked.
+  /// The index that a snapshot for `node` must reach, or 0 if it has not requested a rebuild.
   [[nodiscard]] LogIndex needed_by(NodeId node) const {
     const auto known = std::ranges::find(asked_, node, &Asked::node);
     return known == asked_.end() ? LogIndex{} : known->needed.index;
   }
-  /// Whether a snapshot up to `next` would serve a node that one up to `last` does not.
+  /// Whether a snapshot at `next` would satisfy a request that the snapshot at `last` does not.
   [[nodiscard]] bool waits_for(LogIndex last, LogIndex next) const {
     return std::ranges::any_of(asked_, [&](const Asked& asked) {
       return last < asked.needed.index && asked.needed.index <= next;

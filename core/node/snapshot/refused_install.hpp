@@ -1,5 +1,4 @@
-// An install that this node refuses, and would refuse again. It is not repeated, and the node says
-// why.
+// Remembers a snapshot transfer that failed permanently, so that it is reported instead of retried.
 #pragma once
 
 #include <string>
@@ -9,11 +8,10 @@
 
 namespace snowflk::node {
 
-/// A copyable value.
 struct RefusedInstall {
-  NodeId peer{};         // nobody: no install is refused
-  LogIndex index{};      // of the snapshot
-  std::string reason{};  // a sentence
+  NodeId peer{};         // NodeId{} if no transfer has failed
+  LogIndex index{};      // the snapshot's last index
+  std::string reason{};  // human-readable
   SNOWFLK_STATE(peer, index, reason);
 };
 

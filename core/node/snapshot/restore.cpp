@@ -44,7 +44,8 @@ bool Restore::turn_to_copy(Hint& hint) {
   return true;
 }
 
-/// One of the hints has lost whole chunks at its end. Before snowflk 0.3, no chunk shows that.
+/// Retries with the copies after a count mismatch, which means that some hint file has lost
+/// trailing chunks. Files written before snowflk 0.3 do not reveal which.
 bitcask::ReadStatus Restore::read_all_copies(bitcask::Output out) {
   SNOWFLK_ASSERT(next_ + 1 == hints_.size());
   bool any = false;
@@ -55,7 +56,7 @@ bitcask::ReadStatus Restore::read_all_copies(bitcask::Output out) {
   return bitcask::ReadStatus::taken;
 }
 
-/// Reads the file from its start. Its rows may be taken twice: the later ones count.
+/// Reads the current file from the start. Loading rows twice is harmless: the last one wins.
 void Restore::read_file(bitcask::Output out) {
   SNOWFLK_ASSERT(next_ < hints_.size());
   const u64 number = hints_[next_].number;
@@ -96,7 +97,7 @@ bitcask::ReadStatus Restore::on_read(bitcask::DiskReadId id,
     return bitcask::ReadStatus::taken;
   }
   const bool is_last = next_ + 1 == hints_.size();
-  // The last hint says which entry the snapshot is of.
+  // The last hint file must match the snapshot index in the manifest.
   if (!decoder_.at_end() || (is_last && index_ != snapshot_)) {
     return missed(bitcask::ReadFault::checksum, out);
   }
@@ -139,7 +140,7 @@ bool Restore::take_state(Bytes bytes, machine::Replica& replica) {
   version_since_ = state->version_since;
   version_ = state->version;
   terms_ = std::move(*terms);
-  // The snapshot of a backup may have other founders.
+  // A snapshot restored from a backup may have different initial members.
   directories_ = rest->table.has_changed()
                      ? std::move(rest->table)
                      : DirectoryTable::of(state->as_of, founders_, state->directories)
@@ -149,7 +150,7 @@ bool Restore::take_state(Bytes bytes, machine::Replica& replica) {
   deadlines_ = rest->deadlines.count;
   replica.records().set_time(rest->deadlines.time);
   replica.restore(state->index, state->digest);
-  // An earlier hint holds an earlier state, whose fields may have had other places.
+  // Load only the final state. Earlier hint files may use an obsolete field order.
   if (index_ != snapshot_) return true;
   const machine::Loaded loaded = load_machine(*state, first_version_, replica.machine());
   if (!loaded) refusal_ = loaded.error();

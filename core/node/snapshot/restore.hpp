@@ -1,4 +1,4 @@
-// Reads a snapshot's hints at a start, and gives them to the state machine.
+// Restores the state machine from the snapshot's hint files at startup.
 #pragma once
 
 #include <string>
@@ -13,28 +13,27 @@
 
 namespace snowflk::node {
 
-/// A copyable value.
 class Restore {
  public:
-  /// Begins to read the hints that the store's manifest lists. `files`: those of the directory.
+  /// Starts reading the hint files listed in the manifest. `files` is the directory listing.
   /// REQUIRES: the store is ready.
   void begin(const bitcask::Store& store, std::span<const bitcask::FoundFile> files,
              const Options& options, machine::Replica& replica, bitcask::Output out);
   [[nodiscard]] bool begun() const { return begun_; }
-  /// Whether the state machine is as the snapshot has it. Without a snapshot, that is at once.
+  /// Whether the restore has finished. True right after begin() if there is no snapshot.
   [[nodiscard]] bool done() const { return begun_ && next_ == hints_.size(); }
-  /// Takes the result of a disk read. Returns not_mine for a read that belongs to another part.
+  /// Handles a completed disk read. Returns `not_mine` if another component issued it.
   bitcask::ReadStatus on_read(bitcask::DiskReadId id,
                               std::expected<Bytes, bitcask::DiskError> bytes,
                               machine::Replica& replica, bitcask::Output out);
 
-  /// The file that is damaged. REQUIRES: on_read returned rot.
+  /// The corrupt file. REQUIRES: on_read() reported corruption.
   [[nodiscard]] bitcask::FileId rotten() const { return read_.file; }
-  /// Why the machine refuses a snapshot that is intact; empty: it does not. on_read returns failed
-  /// then.
+  /// Why the state machine rejected an intact snapshot, in which case on_read() returns `failed`.
+  /// Otherwise empty.
   [[nodiscard]] const std::string& refusal() const { return refusal_; }
 
-  // REQUIRES of all: done(). Without a snapshot, all are zero or empty.
+  // The following accessors require done(). Without a snapshot, they return zero or empty values.
   /// Whether a hint was lost or damaged, so that its copy was read (hint_copies.hpp).
   [[nodiscard]] bool used_copy() const { return used_copy_; }
   [[nodiscard]] bool last_hint_lacks_rows() const { return !hints_.empty() && !has_rows_; }
@@ -50,8 +49,8 @@ class Restore {
   struct Hint {
     u64 number = 0;
     u64 bytes = 0;
-    bitcask::FileKind kind = bitcask::FileKind::hint;  // of the file that is read
-    bool has_copy = false;                             // that was not tried yet
+    bitcask::FileKind kind = bitcask::FileKind::hint;  // the original or its copy
+    bool has_copy = false;                             // an untried copy exists
     SNOWFLK_STATE(number, bytes, kind, has_copy);
   };
 
@@ -65,15 +64,15 @@ class Restore {
 
   bool begun_ = false;
   bool used_copy_ = false;
-  bool has_rows_ = false;  // of the hint that is read
+  bool has_rows_ = false;  // the current hint file has at least one row
   u16 first_version_ = 0;
   std::vector<NodeId> founders_;
   std::string refusal_;
-  u32 keys_ = 0;       // that the manifest counts
-  u64 deadlines_ = 0;  // that the state counts
-  LogIndex snapshot_;  // that the manifest names
+  u32 keys_ = 0;       // expected key count, from the manifest
+  u64 deadlines_ = 0;  // expected number of keys with an expiry, from the snapshot state
+  LogIndex snapshot_;  // expected snapshot index, from the manifest
   std::vector<Hint> hints_;
-  std::size_t next_ = 0;  // the hint that is read
+  std::size_t next_ = 0;  // index of the hint file being read
   bitcask::DiskRead read_;
   bitcask::ReadRetries tries_;
   bitcask::HintDecoder decoder_;

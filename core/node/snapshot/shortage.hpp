@@ -1,4 +1,4 @@
-// For how long a follower has been without room for what its leader sends.
+// Measures how long a follower has been stalled for lack of disk space.
 #pragma once
 
 #include <algorithm>
@@ -9,28 +9,28 @@
 
 namespace snowflk::node {
 
-/// A copyable value.
 class Shortage {
  public:
-  /// How far the follower has come.
+  /// The follower's progress.
   struct Position {
-    LogIndex last;  // of its log
-    u64 part = 0;   // of a snapshot
+    LogIndex last;  // last log index
+    u64 part = 0;   // next snapshot chunk
     SNOWFLK_STATE(last, part);
     friend bool operator==(const Position&, const Position&) = default;
   };
 
-  /// Called when a message of the leader finds the node without room. Returns how long it has been
-  /// stuck at `position`. A silence longer than `gap` restarts the clock: the message may be stale.
+  /// Called when a leader's message finds the node out of space. Returns how long it has been stuck
+  /// at `position`. A silence longer than `gap` resets the timer, because the message may be stale.
   Duration lasts(Instant now, const Position& position, Duration gap) {
     if (since_ == kNever || position != position_ || now - seen_at_ > gap) since_ = now;
     position_ = position;
     seen_at_ = now;
     return now - since_;
   }
-  /// The node is making room by other means.
+  /// Resets the timer, because the node is freeing space by other means.
   void end() { since_ = kNever; }
-  /// Whether to restart the install for a snapshot of `bytes`: only if it is the smallest so far.
+  /// Whether to restart the transfer for a snapshot of size `bytes`: only if it is the smallest
+  /// yet.
   bool tries(u64 bytes) { return bytes < std::exchange(tried_, std::min(tried_, bytes)); }
 
  private:

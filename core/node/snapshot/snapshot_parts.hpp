@@ -1,12 +1,12 @@
-// What a part of a snapshot holds on its way to another node: keys with their values, in the order
-// in which they must be taken. A key may come several times; its last value counts.
+// The payload of a snapshot chunk ("part") on the wire: key-value rows, to be applied in order. A
+// key may occur several times; its last value wins.
 //
 //   row = key_bytes u32 | value_bytes u32 (UINT32_MAX: the key was deleted) | key | value
 //
-// From minor 5 on, UINT32_MAX - 1 stands for a value that is marked as damaged. With
-// UINT32_MAX - 2, the key is followed by its deadline, a u64, or 0 for none.
-// The last part holds an encoded SnapshotState instead. A large one is cut into pieces, which take
-// the last few parts.
+// Since protocol version 5, value_bytes = UINT32_MAX - 1 marks a corrupt value. With UINT32_MAX -
+// 2, the key is followed by its expiry time, a u64 (0 for none).
+// The last chunk holds an encoded SnapshotState instead of rows. A large state is split into
+// pieces, which occupy the last few chunks.
 #pragma once
 
 #include <optional>
@@ -17,14 +17,15 @@
 
 namespace snowflk::node {
 
-/// The low half of a part's number counts from 0. The high half names its series: as long as a
-/// sender only adds hints, its snapshots begin with the same parts. Series 0 makes no such promise.
+/// A chunk number has a series id in its upper 32 bits and a counter in its lower 32 bits. While a
+/// sender only adds hint files, its snapshots share a series and start with identical chunks, so a
+/// transfer can resume with a newer snapshot. Series 0 does not guarantee this.
 constexpr u64 first_of_series(u64 part) { return part >> 32 << 32; }
 
-/// Where a piece belongs.
+/// Identifies one piece of a snapshot state that is split across chunks.
 struct StatePiece {
   u64 offset = 0;
-  u64 hash = 0;  // of the whole state
+  u64 hash = 0;  // hash of the whole state
   SNOWFLK_STATE(offset, hash);
 };
 
@@ -32,17 +33,17 @@ struct SnapshotPart {
   u64 number = 0;
   bool done = false;
   Bytes data;
-  std::optional<StatePiece> piece = std::nullopt;  // nothing: rows, or a whole state
+  std::optional<StatePiece> piece = std::nullopt;  // unset for rows and for an unsplit state
 };
 
-/// The state of a snapshot at its sender. A copyable value.
+/// Splits an encoded `SnapshotState` into chunks on the sender.
 class OutgoingState {
  public:
   void assign(Bytes state);
-  /// How many parts it takes, if each has at most `piece_bytes`.
+  /// Number of chunks needed, at up to `piece_bytes` each.
   [[nodiscard]] u64 parts(u64 piece_bytes) const;
-  /// The part with this number. `first`: that of the state's first part. REQUIRES: there is such a
-  /// part.
+  /// Returns chunk `number`, where `first` is the number of the state's first chunk.
+  /// REQUIRES: the chunk exists.
   [[nodiscard]] SnapshotPart part(u64 number, u64 first, u64 piece_bytes) const;
 
  private:
@@ -51,20 +52,21 @@ class OutgoingState {
   SNOWFLK_STATE(bytes_, hash_);
 };
 
-/// What has come of the state of a snapshot. A copyable value.
+/// Reassembles an encoded `SnapshotState` on the receiver.
 ///
-/// A later snapshot of a series begins with the same rows, but has another state, in other parts.
-/// So pieces count only while nothing else comes between them.
+/// A later snapshot in the same series starts with the same rows, but has a different state at
+/// different chunk numbers. The pieces are therefore discarded if any other chunk intervenes.
 class IncomingState {
  public:
   /// Whether `part` is a piece of the same state.
   [[nodiscard]] bool includes(const SnapshotPart& part) const {
     return part.piece && part.piece->hash == hash_;
   }
-  /// Adds a piece, or a whole state. False: it does not begin where the others end.
+  /// Appends a piece or an unsplit state. Returns false if it is not contiguous with earlier
+  /// pieces.
   [[nodiscard]] bool add(const SnapshotPart& part);
   [[nodiscard]] Bytes bytes() const { return bytes_; }
-  /// Forgets all pieces. Returns how many parts they took.
+  /// Discards all pieces and returns their count.
   u64 forget();
 
  private:
@@ -76,15 +78,15 @@ class IncomingState {
 
 struct SnapshotRow {
   Bytes key;
-  std::optional<Bytes> value;  // nothing: the key was deleted, or is damaged
+  std::optional<Bytes> value;  // unset if the key was deleted or its value is corrupt
   bool damaged = false;
-  std::optional<u64> deadline = std::nullopt;  // If it is set, the row says nothing else.
+  std::optional<u64> deadline = std::nullopt;  // if set, the row carries only the key's expiry
 };
 
 inline constexpr std::size_t kSnapshotRowHeadBytes = 8;
 
 void encode(const SnapshotRow& row, std::vector<std::byte>& out);
-/// Removes the first row from `part` and returns it. Nothing if `part` begins with no valid row.
+/// Consumes and returns the first row of `part`, or returns nullopt if it is malformed.
 std::optional<SnapshotRow> take_row(Bytes& part);
 
 }  // namespace snowflk::node

@@ -26,7 +26,7 @@ void SnapshotReceiver::resume(const InstallCheckpoint& checkpoint) {
   next_part_ = checkpoint.next_part;
 }
 
-/// Rows of two series never mix: one could revive a key that the other no longer names.
+/// Chunks from different series must not be mixed: one could resurrect a key that the other omits.
 bool SnapshotReceiver::continues_with(NodeId from, LogIndex index, u64 part) const {
   if (from != received_.from || first_of_series(part) != first_of_series(next_part_)) return false;
   if (first_of_series(part) != 0) return index >= received_.index;
@@ -85,7 +85,7 @@ std::optional<std::string> SnapshotReceiver::take_state(const SnapshotPart& part
   return refusal;
 }
 
-/// Moves rows into the portion that is written next, as far as there is room in the file.
+/// Moves rows into the write buffer until the buffer or the file is full.
 void SnapshotReceiver::add_rows(bitcask::Store& store) {
   SNOWFLK_ASSERT(file_.step() == bitcask::FileStep::open);
   SNOWFLK_ASSERT(taken_ <= part_.size());
@@ -93,7 +93,7 @@ void SnapshotReceiver::add_rows(bitcask::Store& store) {
   while (!left.empty() && portion_.size() < store.portion_bytes()) {
     Bytes rest = left;
     const auto row = take_row(rest);
-    if (!row) {  // A leader sends no such bytes.
+    if (!row) {  // Malformed; a correct leader never sends this.
       drop(store);
       return;
     }
@@ -122,7 +122,7 @@ void SnapshotReceiver::add_rows(bitcask::Store& store) {
   taken_ = 0;
 }
 
-/// Returns whether there is more to do at once.
+/// Returns true if more work is ready.
 bool SnapshotReceiver::write_records(Instant now, bitcask::Store& store, bitcask::Output out) {
   SNOWFLK_ASSERT(writing_ == Writing::records);
   switch (file_.step()) {
@@ -185,7 +185,7 @@ bool SnapshotReceiver::write_hint(Instant now, bitcask::Store& store, bitcask::O
     step_ = Step::complete;
     return false;
   }
-  // The file has ended within a part. Rows that come twice, in their order, do no harm.
+  // The file filled up mid-chunk, so resume with that chunk. Replaying rows in order is harmless.
   received_.next_part = next_part_ - 1;
   state_ = encode_checkpoint(received_);
   writing_ = Writing::checkpoint;

@@ -1,5 +1,5 @@
-// Takes a leader's snapshot: writes its records into merged files of this node. Each file gets a
-// hint that names them, and then a checkpoint. Nothing of it counts before the manifest changes.
+// Writes an incoming snapshot to new merged files. Each is followed by a hint file that indexes its
+// records, and then by a checkpoint. Nothing takes effect until the manifest is updated.
 #pragma once
 
 #include <optional>
@@ -16,19 +16,18 @@
 
 namespace snowflk::node {
 
-/// A copyable value.
 class SnapshotReceiver {
  public:
-  /// How far the install has come.
+  /// The stage of the transfer.
   enum class Step : u8 {
-    listening,  // It waits for a part.
-    answering,  // It has taken a part, and asks for the next one once that is written.
-    finishing,  // The last part has come, and the last files are written.
-    complete,   // All is durable.
-    installing  // The node starts again from it.
+    listening,  // waiting for a chunk
+    answering,  // writing a chunk; the next one is requested afterwards
+    finishing,  // the last chunk has arrived; writing the final files
+    complete,   // all files are durable
+    installing  // the node is restarting from the snapshot
   };
 
-  /// `file_bytes`: the size of the files with records; a larger record gets a larger one.
+  /// `file_bytes` is the target size of data files. An oversized record gets a larger file.
   explicit SnapshotReceiver(u64 file_bytes = 0) : file_bytes_(file_bytes) {}
 
   [[nodiscard]] bool active() const { return !received_.from.nobody(); }
@@ -36,9 +35,9 @@ class SnapshotReceiver {
   /// The last entry that the snapshot includes.
   [[nodiscard]] LogIndex index() const { return received_.index; }
   [[nodiscard]] Term term() const { return received_.term; }
-  /// The part that comes next. REQUIRES: active().
+  /// The number of the next expected chunk. REQUIRES: active().
   [[nodiscard]] u64 next_part() const { return next_part_; }
-  /// The size of the files that are complete.
+  /// Total size of the completed files.
   [[nodiscard]] u64 bytes() const {
     u64 sum = 0;
     for (const bitcask::FoundFile& made : received_.files()) sum += made.size;
@@ -46,26 +45,26 @@ class SnapshotReceiver {
   }
   [[nodiscard]] Step step() const { return step_; }
 
-  /// Goes on where an earlier incarnation has stopped. REQUIRES: !active().
+  /// Resumes a transfer that a restart interrupted. REQUIRES: !active().
   void resume(const InstallCheckpoint& checkpoint);
-  /// Takes a part. One of another sender or series begins anew. Returns a reason if the part
-  /// completes a state that the machine of `options` refuses; then all is dropped.
+  /// Accepts a chunk. A different sender or series restarts the transfer. If the chunk completes a
+  /// state that the state machine rejects, discards the transfer and returns the reason.
   std::optional<std::string> take(NodeId from, LogIndex index, Term term, const SnapshotPart& part,
                                   const Options& options, bitcask::Store& store);
-  /// Does a bounded piece of the work. Returns whether there is more to do at once.
+  /// Does a bounded amount of work. Returns true if more work is ready.
   bool go_on(Instant now, bitcask::Store& store, bitcask::Output out);
-  /// Whether the sender is to be asked for next_part() now. It is true once for each part.
+  /// Whether to request next_part() from the sender now. Returns true once per chunk.
   bool take_answer();
   /// REQUIRES: step() is complete.
   void begin_install();
   [[nodiscard]] bitcask::SnapshotEdit edit() const;
-  /// Forgets what came so far. REQUIRES: can_drop().
+  /// Discards everything received so far. REQUIRES: can_drop().
   void drop(bitcask::Store& store);
   /// False while the disk may still read from this object's write buffers.
   [[nodiscard]] bool can_drop() const { return !file_.busy() && !hint_.busy(); }
 
   [[nodiscard]] Instant deadline() const { return std::min(hint_.deadline(), retry_at_); }
-  /// The disk has refused its next file.
+  /// Whether the next file could not be created for lack of space.
   [[nodiscard]] bool lacks_space() const {
     return file_.step() == bitcask::FileStep::full || hint_.lacks_space();
   }
@@ -92,16 +91,16 @@ class SnapshotReceiver {
   Step step_ = Step::listening;
   Writing writing_ = Writing::records;
   u64 next_part_ = 0;
-  std::vector<std::byte> part_;  // what is left of it
-  std::size_t taken_ = 0;        // of part_
+  std::vector<std::byte> part_;  // the chunk being written
+  std::size_t taken_ = 0;        // bytes of `part_` consumed
   IncomingState pieces_;
   std::vector<std::byte> state_;
-  bitcask::Keydir keys_;  // that came since the last hint
+  bitcask::Keydir keys_;  // keys received since the last hint file
   bitcask::Keydir deadlines_;
   bitcask::FileWriter file_;
   std::vector<std::byte> portion_;
   bitcask::HintFile hint_;
-  Instant retry_at_ = kNever;  // on a full disk
+  Instant retry_at_ = kNever;  // when to retry after running out of space
   SNOWFLK_STATE(file_bytes_, received_, step_, writing_, next_part_, part_, taken_, pieces_, state_,
                 keys_, deadlines_, file_, portion_, hint_, retry_at_);
 };

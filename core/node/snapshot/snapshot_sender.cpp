@@ -60,7 +60,7 @@ void SnapshotSender::go_to(u64 part) {
 void SnapshotSender::wants(u64 part, Instant now) {
   heard_at_ = now;
   if (part == number_ || step_ == Step::gathering) {
-    return;  // It was lost, or this is an old answer.
+    return;  // A stale reply, or a lost chunk that the timer will resend.
   }
   if (part != 0 && first_of_series(part) != first_of_series(number_)) return;
   if (part != number_ + 1) return go_to(part);
@@ -77,7 +77,7 @@ std::optional<SnapshotPart> SnapshotSender::go_on(Instant now, Duration timeout,
                                                   bitcask::Output out) {
   SNOWFLK_ASSERT(active());
   if (step_ == Step::gathering) piece_.reset();
-  // Go on until a read is pending: nothing else would trigger the next step soon.
+  // Loop until a read is pending, because nothing else would trigger the next step soon.
   for (std::size_t before = SIZE_MAX; step_ == Step::gathering && before != added_;) {
     before = added_;
     ask_for_values(store, out);
@@ -149,7 +149,7 @@ bitcask::ReadStatus SnapshotSender::take_hint(Bytes bytes, const bitcask::Store&
           [&](Bytes key, u64 deadline) {
             add_row(key, bitcask::HintEncoder::kErased, store.portion_bytes(), deadline);
           });
-  // A chunk whose length is damaged never ends, and hides those after it.
+  // A hint chunk with a corrupt length looks unfinished at end of file, and hides later chunks.
   const bool ends = read_.offset + bytes.size() == hints_[hint_].bytes;
   if (!good || (ends && !decoder_.at_end())) {
     const auto fault = bytes.empty() ? bitcask::ReadFault::too_short : bitcask::ReadFault::checksum;
@@ -175,7 +175,7 @@ void SnapshotSender::ask_for_values(const bitcask::Store& store, bitcask::Output
         row.place == bitcask::HintEncoder::kErased || row.place == bitcask::kDamageMark.pack();
     if (row.arrived) continue;
     const auto location = bitcask::RecordLocation::unpack(row.place);
-    // A merge has removed the file. So a later row has the key.
+    // A merge has removed the file, so a later row supersedes this one.
     if (!std::ranges::binary_search(numbers_, location.segment)) {
       row.arrived = true;
       row.key_bytes = SIZE_MAX;

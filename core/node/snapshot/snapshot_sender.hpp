@@ -1,12 +1,12 @@
-// Sends a leader's snapshot to one follower that lacks entries which are no part of the log any
-// more.
+// Sends the leader's snapshot to one follower that needs compacted entries.
 //
-// Reads the hints of the snapshot in their order, and for each key the record that they name. Parts
-// go one at a time: the follower says which one it wants next. While this lasts, the store removes
-// no file of that snapshot, and the log keeps all entries after it (kept_log.cpp has the bound).
+// The sender reads the snapshot's hint files in order, and the record that each row points to.
+// Chunks ("parts") are sent stop-and-wait: the follower names the next one it wants. During the
+// transfer, the snapshot's files are pinned and the log after it is retained (see kept_log.cpp for
+// the limit).
 //
-// The hints alone decide where a part ends. So the sender can go to any part without reading the
-// values before it, also after its own restart.
+// Chunk boundaries depend only on the hint files, so the sender can seek to any chunk without
+// reading the preceding values, even after its own restart.
 #pragma once
 
 #include <optional>
@@ -21,24 +21,23 @@
 
 namespace snowflk::node {
 
-/// A copyable value.
 class SnapshotSender {
  public:
   [[nodiscard]] bool active() const { return !to_.nobody(); }
   [[nodiscard]] NodeId to() const { return to_; }
   /// The last entry that the snapshot includes.
   [[nodiscard]] LogIndex index() const { return index_; }
-  /// The size of the snapshot's files that are no part of the log.
+  /// Total size of the snapshot's files, excluding segments that are still in the Raft log.
   [[nodiscard]] u64 bytes() const { return bytes_; }
 
-  /// `directory`: MemberDirectories::own(). REQUIRES: !active(); the store has a snapshot.
+  /// `directory` is this node's directory id. REQUIRES: !active(), and the store has a snapshot.
   void begin(NodeId to, u64 directory, Instant now, bitcask::Store& store);
   void end(bitcask::Store& store);
-  /// Reads what the next part needs. Returns a part that is to be sent now, perhaps once more.
-  /// `piece_bytes`: a larger state is cut into pieces.
+  /// Reads the data for the next chunk. Returns a chunk to send now, or to resend after `timeout`.
+  /// A state larger than `piece_bytes` is split across chunks.
   std::optional<SnapshotPart> go_on(Instant now, Duration timeout, u64 piece_bytes,
                                     const bitcask::Store& store, bitcask::Output out);
-  /// The follower waits for this part.
+  /// Handles the follower's request for chunk `part`.
   void wants(u64 part, Instant now);
   /// Whether the follower has not answered for `timeout`. After the last part the follower
   /// restarts, so it gets as much extra time as the transfer took.
@@ -50,23 +49,23 @@ class SnapshotSender {
   bitcask::ReadStatus on_read(bitcask::DiskReadId id,
                               std::expected<Bytes, bitcask::DiskError> bytes,
                               const bitcask::Store& store, bitcask::Output out);
-  /// Whether the rot is in a record that `keys` names. Otherwise it is in a hint or a dead record.
-  /// REQUIRES: on_read returned rot.
+  /// Whether the corruption is in a live record of `keys`, rather than in a hint file or a dead
+  /// record. REQUIRES: on_read() reported corruption.
   [[nodiscard]] bool rotten_is_in(const bitcask::Keydir& keys) const;
-  /// The place of that record.
+  /// The location of the corrupt record.
   [[nodiscard]] const bitcask::RecordLocation& rotten() const { return rotten_; }
 
  private:
-  /// How far the present part has come.
+  /// The stage of the current chunk.
   enum class Step : u8 { gathering, ready, sent };
 
-  /// A row of a hint whose value is read.
+  /// A hint file row and the read of its value.
   struct Row {
-    std::size_t key_at = 0;  // in keys_
+    std::size_t key_at = 0;  // offset in `keys_`
     std::size_t key_bytes = 0;
     u64 place = 0;
     u64 part = 0;
-    std::optional<u64> deadline{};  // Such a row has no place.
+    std::optional<u64> deadline{};  // set for expiry rows, which have no location
     bitcask::DiskReadId id{};
     bitcask::ReadRetries tries{};
     bool arrived = false;
@@ -86,24 +85,24 @@ class SnapshotSender {
   u64 bytes_ = 0;
   Instant begun_at_;
   std::vector<bitcask::ManifestFile> hints_;
-  std::vector<u64> numbers_;  // of the files with records, ascending
-  std::size_t hint_ = 0;      // the one that is read
+  std::vector<u64> numbers_;  // data file numbers, sorted
+  std::size_t hint_ = 0;      // index of the hint file being read
   bitcask::DiskRead read_;
   bool reading_ = false;
   bitcask::ReadRetries tries_;
   bitcask::HintDecoder decoder_;
   std::vector<Row> rows_;
-  std::size_t asked_ = 0;  // of rows_: how many were asked for, or need no value
-  std::size_t added_ = 0;  // of rows_: how many are in the part
+  std::size_t asked_ = 0;  // leading `rows_` whose value was requested or is not needed
+  std::size_t added_ = 0;  // leading `rows_` already added to a chunk
   std::vector<std::byte> keys_;
   OutgoingState state_;
   std::vector<std::byte> part_;
-  std::optional<StatePiece> piece_;  // if the part is one
-  u64 cutting_ = 0;                  // the part that the next row of a hint belongs to
-  u64 cut_bytes_ = 0;                // of its rows so far
-  u64 number_ = 0;                   // of the part
+  std::optional<StatePiece> piece_;  // set if the current chunk is a piece of the state
+  u64 cutting_ = 0;                  // chunk to which the next hint row is assigned
+  u64 cut_bytes_ = 0;                // bytes assigned to that chunk so far
+  u64 number_ = 0;                   // number of the current chunk
   Step step_ = Step::gathering;
-  bool is_last_ = false;  // of the parts
+  bool is_last_ = false;  // the current chunk is the final one
   Instant again_at_ = kNever;
   Instant heard_at_;
   bitcask::RecordLocation rotten_;

@@ -1,13 +1,13 @@
-// What a snapshot holds besides the keys: where the log is, and what the node knows from entries
-// that are no part of it any more.
+// The non-key state in a snapshot: its log position, and the metadata that the node derived from
+// compacted entries.
 //
-//   state    = SnapshotState | rest    rest: only with changed members, sessions or deadlines
+//   state    = SnapshotState | rest    rest: only with membership changes, sessions or expiries
 //   rest     = configured u64          the index of the last configuration; 0: there is none
-//            | configuration bytes | as_of_term u64 | members bytes    as in an entry and the ids
+//            | configuration bytes | as_of_term u64 | members bytes    as in entries and ids files
 //            | sessions bytes          empty, or: bounds session*, ascending
-//            | time i64 | count u64    only with deadlines: the last applied stamp, and their count
+//            | time i64 | count u64    only with expiries: last applied timestamp, expiry count
 //   session  = id u64 | sequence u64 | used_in u64 | used_at_ms i64 | reply bytes
-//              used_in, used_at_ms: the index and the time of the entry with its last call
+//              used_in, used_at_ms: index and timestamp of the session's last command
 #pragma once
 
 #include <optional>
@@ -27,59 +27,59 @@ namespace snowflk::node {
 struct SnapshotState {
   static constexpr std::string_view kName = "snapshot_state";
   LogIndex index;          // the last entry that was applied
-  u64 digest = 0;          // of the state after it (machine/replica.hpp)
-  WallTime stamp;          // the latest of any entry, also of one after it
-  LogIndex version_since;  // the entry that began the cluster's version; 0: no entry did
+  u64 digest = 0;          // state digest at `index` (machine/replica.hpp)
+  WallTime stamp;          // latest entry timestamp; may come from an entry after `index`
+  LogIndex version_since;  // index of the entry that activated `version`, or 0
   u16 version = 0;
-  LogIndex as_of;     // of the last entry that has replaced or changed members
-  Bytes directories;  // a u64 for each founder (member_directories.hpp), unless they have changed
-  Bytes terms;        // of all entries up to `index`: {last u64, term u64} for each term
-  Bytes machine;      // what the state machine keeps besides its records
+  LogIndex as_of;     // index of the last membership change or directory replacement
+  Bytes directories;  // a u64 directory id per initial member; empty after a membership change
+  Bytes terms;        // {last index u64, term u64} for each term up to `index`
+  Bytes machine;      // the state machine's state, apart from its records
   SNOWFLK_FIELDS(SnapshotState, index, digest, stamp, version_since, version, as_of, directories,
                  terms, machine);
 };
 
-/// It ends the state of a snapshot whose hints have deadlines.
+/// Trailer of the snapshot state, present if any key has an expiry.
 struct SavedDeadlines {
   static constexpr std::string_view kName = "saved_deadlines";
-  WallTime time{};  // the stamp of the last entry that was applied
+  WallTime time{};  // timestamp of the last applied entry
   u64 count = 0;
   SNOWFLK_FIELDS(SavedDeadlines, time, count);
 };
 
-/// What minor 5 has added. It follows a SnapshotState if the cluster has used any of it.
+/// Fields added in protocol version 5. They follow the `SnapshotState` only if any is in use.
 struct SnapshotRest {
   std::optional<raft::Configured> configured{};  // the last configuration up to the snapshot
-  DirectoryTable table{};                        // without rows unless the members have changed
+  DirectoryTable table{};                        // empty unless the membership has changed
   machine::Sessions sessions{};
   SavedDeadlines deadlines{};
 };
-/// `configured` may be null.
+/// Appends the encoding of a `SnapshotRest`, if one is needed. `configured` may be null.
 void append_rest(const raft::Configured* configured, const DirectoryTable& table,
                  const machine::Sessions& sessions, const SavedDeadlines& deadlines,
                  std::vector<std::byte>& out);
-/// `bytes`: those after `state`. Nothing if append_rest() cannot have written them.
+/// Decodes the `bytes` that follow `state`. Returns nullopt if they are malformed.
 std::optional<SnapshotRest> decode_rest(const SnapshotState& state, Bytes bytes);
 
-/// Gives a new machine the rules that hold before the first entry.
+/// Sets the limits and the initial protocol version of a new state machine.
 void prepare(machine::Machine& machine, const Options& options);
-/// Appends SnapshotState::machine, in the form that all members of `version` can read.
+/// Appends `SnapshotState::machine`, in a format that protocol version `version` can read.
 void save_machine(const machine::Machine& machine, u16 version, std::vector<std::byte>& out);
-/// Gives `machine` its part of `state`. `first_version`: as in Options.
+/// Loads `state.machine` into `machine`. For `first_version`, see `Options`.
 machine::Loaded load_machine(const SnapshotState& state, u16 first_version,
                              machine::Machine& machine);
-/// Why the machine of this program would refuse the encoded state of the snapshot up to `index`.
-/// Damage is no reason: a start finds that.
+/// Returns the reason if this program's state machine would reject the encoded snapshot state at
+/// `index`. Corruption is not reported here; recovery detects it.
 std::optional<std::string> why_refused(Bytes encoded, LogIndex index, const Options& options,
                                        u64 secret);
 
 /// The terms of the entries up to `upto`. REQUIRES: upto <= log.last_index().
 std::vector<raft::TermRun> terms_until(const raft::Log& log, LogIndex upto);
-/// The same of the terms that a snapshot holds.
+/// Truncates a snapshot's term runs at `upto`.
 std::vector<raft::TermRun> terms_until(std::vector<raft::TermRun> terms, LogIndex upto);
 
 void encode_terms(const std::vector<raft::TermRun>& terms, std::vector<std::byte>& out);
-/// Nothing if these are no terms that a log can have.
+/// Returns nullopt if `bytes` is malformed or the runs are not strictly increasing.
 std::optional<std::vector<raft::TermRun>> decode_terms(Bytes bytes);
 
 }  // namespace snowflk::node
