@@ -1,6 +1,6 @@
-# One node of a cluster of three. `snowflk serve --config node.yml --bootstrap` starts it the first
-# time, `snowflk serve --config node.yml` ever after. All keys: snowflk help serve.
-# With systemd, these are `systemctl start snowflk-bootstrap` and `systemctl start snowflk`.
+# Configuration for one node of a three-node cluster. `snowflk help serve` lists all settings.
+# First start:  snowflk serve --config node.yml --bootstrap  (or systemctl start snowflk-bootstrap)
+# Later starts: snowflk serve --config node.yml              (or systemctl start snowflk)
 cluster_id: 1
 node_id: 1
 peers:
