@@ -141,8 +141,13 @@ def measure(mutants: list[Mutant], options: Options) -> None:
 # Which mutants a hunt finds
 
 `tools/mutants --hunt --budget {options.budget}` wrote this page at commit {commit}.
-If no digest changed, no world has reached the mutant. Otherwise no check has seen it.
-Mutants of the code for users' types run in examples/stock.cpp.
+It covers the {len(rows)} mutants of `core/` tested at that commit, and omits any added since.
+MUTANTS.md in the reference has the current list.
+
+Each row gives the property that detected the mutant, and the CPU seconds that took. For survivors,
+"no digest changed" means that the mutant affected no simulation, and "digests changed" that it
+affected some but no checker failed. Mutants in the code for user-defined types are tested with
+examples/stock.cpp.
 
 {report.table(header, rows)}
 
