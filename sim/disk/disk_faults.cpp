@@ -223,10 +223,9 @@ std::optional<DiskBlemished> Disk::misdirect(SectorFaultKind kind, bitcask::File
   const bool reads = kind == SectorFaultKind::misdirected_read;
   counters_.blemishes += 1;
   note_damage(damage_of(kind), file, name->second, page_start(offset), kPageBytes);
-  SectorFault blemish{
-      .kind = kind, .inode = name->second, .page = offset / kPageBytes, .shows = {}};
-  if (reads) blemish.shows = there.page(other_offset / kPageBytes);
-  sector_faults_.add(blemish);
+  SectorFault fault{.kind = kind, .inode = name->second, .page = offset / kPageBytes, .shows = {}};
+  if (reads) fault.shows = there.page(other_offset / kPageBytes);
+  sector_faults_.add(fault);
   if (!reads) {
     note_damage(damage_of(kind), other_file, other->second, page_start(other_offset), kPageBytes);
     sector_faults_.add(SectorFault{.kind = kind,

@@ -128,8 +128,9 @@ Certificate certify(const World& world, const CommittedLog& committed) {
 
 std::optional<std::string> why_invalid(const Certificate& certificate, const World& world,
                                        const CommittedLog& committed) {
-  if (certificate.nodes != world.size())
+  if (certificate.nodes != world.size()) {
     return "the certificate is for a cluster of a different size";
+  }
   NodeId before;
   for (const Certificate::Refusal& refusal : certificate.refusals) {
     if (refusal.node <= before) return fmt::format("n{} is counted twice", refusal.node.value);

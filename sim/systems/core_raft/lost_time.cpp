@@ -58,7 +58,7 @@ Finding PreVoteRules::observe(const StepView& view) {
         finding = costs_time(view, "pre_vote_first",
                              "started an election without pre-votes from a majority");
       });
-  if (!finding && !view.sends.empty()) finding = promised(view, state);
+  if (!finding && !view.sends.empty()) finding = check_grant(view, state);
   const raft::Raft* raft = view.raft;
   state.deadline = raft == nullptr ? kNever : raft->deadline();
   return finding;
@@ -67,7 +67,7 @@ Finding PreVoteRules::observe(const StepView& view) {
 /// Checks a step that grants a pre-vote. Skips steps with events or an AppendEntries reply, which
 /// may legitimately move the timer. A grant that waited for the disk is sent in a step with
 /// neither.
-Finding PreVoteRules::promised(const StepView& view, const PreVoteState& before) const {
+Finding PreVoteRules::check_grant(const StepView& view, const PreVoteState& before) const {
   const raft::Raft* raft = view.raft;
   if (raft == nullptr || !view.events.empty()) return std::nullopt;
   bool promise = false;

@@ -28,7 +28,7 @@ class PreVoteRules {
     Instant deadline = kNever;  // Raft's deadline after the previous step
   };
   static void hear(const StepView& view, PreVoteState& state);
-  Finding promised(const StepView& view, const PreVoteState& before) const;
+  Finding check_grant(const StepView& view, const PreVoteState& before) const;
 
   OfNodes<PreVoteState> nodes_{};
 };
