@@ -1,10 +1,11 @@
-// A chain file holds digests of a run, so that two runs can be compared. The first line says which
-// run it is, as in a trace. Then, every few thousand events, comes a checkpoint: the digest of all
-// inputs and effects so far, and the digest of the whole state (nodes, disks, queue, generators).
-// The last line says how the run ended.
+// A chain file is a sequence of digests of one run. Comparing two of them locates nondeterminism
+// without storing full traces. The header line identifies the run, as in a trace. Every few
+// thousand events there is a checkpoint line with two digests: one of all inputs and effects so
+// far, and one of the full state (nodes, disks, event queue, random generators). The last line
+// holds the verdict.
 //
-// The events of a window can be written one by one, with everything that the digests cover. Use
-// that for the window in which two runs begin to differ.
+// Events inside a chosen window are written individually, with every field that the digests cover.
+// Use this to inspect the window in which two runs first diverge.
 #pragma once
 
 #include <optional>
@@ -19,11 +20,11 @@ namespace snowflk::sim::chain {
 
 inline constexpr std::string_view kSchema = "snowflk.chain/1";
 
-/// A run takes some milliseconds for this many events. A digest of the whole state takes about as
+/// Simulating this many events takes a few milliseconds. Hashing the full state takes about as
 /// long, or longer once the logs and the history have grown.
 inline constexpr u64 kEventsPerCheckpoint = 2048;
-/// If a window's `last` is more than this after its `first`, only every 64th event has a digest of
-/// the state. Otherwise every event has one.
+/// In a window that spans more than this many events, only every 64th event gets a state digest. In
+/// a shorter window every event does.
 inline constexpr u64 kEventsPerState = 64;
 
 /// The events from `first` to `last`, both included.
@@ -32,10 +33,10 @@ struct Window {
   u64 last = 0;
 };
 
-/// Writes the lines of a chain file, without the first and the last.
+/// Writes the body of a chain file. The caller writes the header and the verdict line.
 class Writer final : public scenario::Watcher {
  public:
-  /// Appends to `out`, borrowed.
+  /// Appends to `out`, which must outlive the writer.
   explicit Writer(std::string& out, std::optional<Window> window = {})
       : out_(&out), window_(window) {}
   void event(const World& world, const StepRecord& record) override;
@@ -48,15 +49,15 @@ class Writer final : public scenario::Watcher {
   std::optional<Window> window_;
 };
 
-/// A line between the first and the last.
+/// A parsed body line: a checkpoint, or an event inside the window.
 struct Line {
-  u64 event = 0;  // the digests are those after this event
+  u64 event = 0;  // the digests were taken after this event
   i64 at = 0;     // virtual nanoseconds
   std::string digest;
-  std::string state;   // empty: the line has no digest of the state
-  bool whole = false;  // the line has the event itself too
+  std::string state;   // state digest; empty if the line has none
+  bool whole = false;  // the line also contains the full event
 };
-/// Returns nothing if `text` is not such a line.
+/// Returns nullopt if `text` is not a valid body line.
 std::optional<Line> parse_line(std::string_view text);
 
 }  // namespace snowflk::sim::chain

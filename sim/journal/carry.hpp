@@ -1,8 +1,9 @@
-// Writes the whole state of a value as bytes, and reads it back, by the lists of
-// core/base/state.hpp.
+// Binary serialization of a value's full state, driven by its SNOWFLK_STATE member list
+// (core/base/state.hpp).
 //
-// One walk serves both ways, so what is written is what is read. Members that are no state keep
-// what the value was made with. Only for the same build: the layout follows the lists.
+// One traversal, `carry()`, both saves and loads, so the two cannot disagree. Members marked
+// SNOWFLK_NOT_STATE keep the value they were constructed with. The layout follows the member lists,
+// so only the build that wrote the bytes can read them.
 #pragma once
 
 #include <algorithm>
@@ -43,11 +44,11 @@ class Saver {
   std::vector<std::byte>& out_;
 };
 
-/// Never reads beyond its bytes. After failed() the value is useless, but valid.
+/// Never reads past the end of its input. If failed(), the loaded value is valid but unspecified.
 class Loader {
  public:
   static constexpr bool kLoads = true;
-  /// `from` must outlive what is read: texts and bytes that a value borrows lie there.
+  /// `from` must outlive the loaded value, whose string views and byte spans point into it.
   Loader(Bytes from, const node::Options& options) : rest_(from), options_(options) {}
   void raw(void* at, std::size_t size) {
     const Bytes bytes = borrow(size);
@@ -60,7 +61,8 @@ class Loader {
     rest_ = rest_.subspan(size);
     return taken;
   }
-  /// Each element has at least a byte, so a count beyond the rest is wrong.
+  /// Reads an element count. Every element takes at least one byte, so a count above the remaining
+  /// size is an error.
   u64 size(u64 /*count*/ = 0) {
     u64 count = 0;
     raw(&count, sizeof count);
@@ -177,7 +179,7 @@ void carry_machine(Archive& archive, machine::Held& held) {
   }
 }
 
-/// Bytes that the value borrows.
+/// Serializes a string view or byte span. A loaded view points into the input.
 template <class Archive, class T>
 void carry_view(Archive& archive, T& view) {
   const u64 count = archive.size(view.size());
@@ -200,9 +202,9 @@ void carry_members(Archive& archive, T& value) {
     [&]<std::size_t... kAt>(std::index_sequence<kAt...>) {
       const auto each = [&]<bool kIsState, class Member>(std::bool_constant<kIsState>,
                                                          const Member& member) {
-        // `value` is not const, and neither are its members.
+        // The cast is safe: `value` is not const, so neither are its members.
         if constexpr (kIsState) carry(archive, const_cast<Member&>(member));
-        // Of the options, only these are not known before the node starts.
+        // Options are normally skipped, but these two are only set when the node boots.
         if constexpr (std::is_same_v<Member, bitcask::StoreOptions>) {
           carry(archive, const_cast<u64&>(member.entropy));
           carry(archive, const_cast<std::optional<u64>&>(member.directory));

@@ -11,7 +11,7 @@ namespace {
 template <class Archive>
 void carry_options(Archive& archive, node::Options& options) {
   const auto all = [&](auto&... each) { (carry(archive, each), ...); };
-  // A server has the shipped bounds. The format has three of them all the same.
+  // A server always uses the default bounds, but the format still stores three of them here.
   NodeBounds& bounds = options.bounds;
   auto entries = static_cast<u32>(bounds.entries_per_message_max);
   auto applies = static_cast<u32>(bounds.applies_per_step_max);
@@ -31,7 +31,7 @@ void carry_head(Archive& archive, Head& head) {
   carry(archive, head.type);
   carry_options(archive, head.options);
   carry(archive, head.begins_anew);
-  if constexpr (Archive::kLoads) {  // Earlier builds wrote no more.
+  if constexpr (Archive::kLoads) {  // Headers written by older builds end here.
     head.options.repairs = head.options.reserves = head.options.copies_hints = false;
     head.options.agrees_on_time = head.options.records_log_end = false;
     if (archive.ended()) return;
@@ -60,7 +60,8 @@ void carry_head(Archive& archive, Head& head) {
   carry(archive, head.options.records_log_end);
 }
 
-// Inputs have no lists of members, so this names them. On loading, `files` stores Booted's files.
+// Serializes each input type by naming its fields, since inputs have no member lists. When loading,
+// `files` owns the file list that Booted points to.
 template <class Archive>
 struct InputCarrier {
   Archive& archive;
@@ -84,7 +85,7 @@ struct InputCarrier {
   void operator()(node::PeerDown& input) { all(input.peer, input.epoch); }
   void operator()(node::ClientRequest& input) {
     all(input.client, input.request, input.command);
-    if (archive.ended()) return;  // Earlier builds wrote no more.
+    if (archive.ended()) return;  // Records written by older builds end here.
     all(input.more_follow);
   }
   void operator()(node::ClientGone& input) { all(input.client); }
@@ -134,14 +135,17 @@ void append_step(u64 before, const node::Now& now, const node::Input& input,
   carry_step(saver, step, files);
 }
 
-u32 check_of(Bytes payload) { return static_cast<u32>(hash64(payload, 0x6a6f75726e616cULL)); }
+u32 check_of(Bytes payload) {
+  constexpr u64 kJournalHashSeed = 0x6a6f75726e616cULL;  // ASCII "journal"
+  return static_cast<u32>(hash64(payload, kJournalHashSeed));
+}
 
 std::expected<std::shared_ptr<const Recording>, std::string> Recording::read(
     std::string file, const machine::Type& type) {
   auto read = std::make_shared<Recording>();
   read->file_ = std::move(file);
   Bytes rest = as_bytes(std::string_view{read->file_});
-  if (!read->file_.starts_with(kMark)) return std::unexpected{"it is no journal"};
+  if (!read->file_.starts_with(kMark)) return std::unexpected{"it is not a journal file"};
   rest = rest.subspan(kMark.size());
   std::vector<Bytes> records;
   while (rest.size() >= kRecordHeadBytes) {

@@ -1,9 +1,11 @@
-// The journal of a real node: all inputs of its core, with a digest of what came of them.
+// The journal of a real node: every input to its core, with a running digest of the resulting
+// effects. The core is deterministic, so the simulator can replay the journal and verify the replay
+// against the digests.
 //
-// A file has a mark, and then records: a size u32, a check u32, and so many bytes. The first record
-// describes the node, the second may hold its whole state, and each other one is an input. A writer
-// may be killed at any moment: the size of a record is written last, and what follows the last
-// record is zeros.
+// The file is a magic string followed by records: u32 size, u32 checksum, payload. The first record
+// describes the node, the second may hold its full state, and each further record is one input. The
+// writer may be killed at any time, so a record's size is written last and the file is zero-filled
+// after the last record.
 #pragma once
 
 #include <expected>
@@ -21,42 +23,43 @@ inline constexpr std::string_view kMark = "snwfjrn1";
 inline constexpr std::size_t kRecordHeadBytes = 8;
 
 struct Head {
-  std::string build;  // of the program that wrote it
-  std::string type;   // what it replicated (kv::Service::description)
+  std::string build;  // id of the build that wrote the journal
+  std::string type;   // the replicated type (kv::Service::description)
   node::Options options;
-  bool begins_anew = true;  // the first input is Booted; else a state follows
+  bool begins_anew = true;  // true: the first input is Booted; false: a saved state follows
 };
 
-/// One input of the node, and when it came by the node's clocks.
+/// One input to the node, with the node's clock readings at that time.
 struct Step {
-  u64 before = 0;  // digest_of() all effects of the steps before it, since the journal's beginning
+  u64 before = 0;  // digest of all effects from the start of the journal up to this input
   node::Now now;
   node::Input input;
 };
 inline u64 short_digest(const Digest& effects) { return effects.finished().low; }
 
-/// The payloads of records. A step borrows nothing.
+/// These append a record's payload to `out`, including any bytes that the input points to.
 void append_head(const Head& head, std::vector<std::byte>& out);
 void append_step(u64 before, const node::Now& now, const node::Input& input,
                  std::vector<std::byte>& out);
-/// The check of a record's payload.
+/// The checksum of a record's payload.
 u32 check_of(Bytes payload);
 
-/// A journal that was read. It never changes, and worlds share it.
+/// A parsed journal. It is immutable, so copies of a world share it.
 class Recording {
  public:
-  /// `type`: what the node is to replicate. The error is a sentence.
+  /// Parses the contents of a journal file, or returns an error message. `type` is the state
+  /// machine type that the node replicates.
   static std::expected<std::shared_ptr<const Recording>, std::string> read(
       std::string file, const machine::Type& type);
 
   [[nodiscard]] const Head& head() const { return head_; }
-  /// Empty if the journal begins with the node's start.
+  /// The node's saved state. Empty if the journal begins at boot.
   [[nodiscard]] Bytes state() const { return state_; }
   [[nodiscard]] u64 steps() const { return steps_.size(); }
-  /// Borrows from the recording, and the list of files from `files`. REQUIRES: number < steps().
+  /// Decodes one input. The result points into this object and, for Booted, into `files`. REQUIRES:
+  /// number < steps().
   [[nodiscard]] Step step(u64 number, std::vector<bitcask::FoundFile>& files) const;
-  /// From which byte on the file is damaged or cut off, and how many bytes that are. Nothing: it is
-  /// whole.
+  /// The offset and length of a corrupt or truncated tail. damage() is nullopt for an intact file.
   struct Damage {
     u64 at = 0;
     u64 bytes = 0;

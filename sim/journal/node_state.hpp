@@ -1,4 +1,4 @@
-// The whole state of a node as bytes.
+// Serializes the full state of a node.
 #pragma once
 
 #include <vector>
@@ -7,11 +7,11 @@
 
 namespace snowflk::sim::journal {
 
-/// Appends the state. Reading it back gives a node that goes on in the same way. REQUIRES: the node
-/// has read its directory (its phase is not booting).
+/// Appends the node's state to `out`. A node loaded from it behaves identically. REQUIRES: the node
+/// has finished recovery (its phase is not booting).
 void save(const node::Node& node, std::vector<std::byte>& out);
-/// False: `saved` is no such state; then `node` is useless. `saved` must outlive `node`. REQUIRES:
-/// `node` was made with the options of the node that was saved, by the same build.
+/// Returns false, leaving `node` unusable, if `saved` is malformed. `saved` must outlive `node`.
+/// REQUIRES: `node` has the same options and comes from the same build as the saved node.
 [[nodiscard]] bool load(Bytes saved, node::Node& node);
 
 }  // namespace snowflk::sim::journal

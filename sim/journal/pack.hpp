@@ -17,7 +17,7 @@ std::string pack(const T& result) {
   return std::string{as_text(bytes)};
 }
 
-/// REQUIRES: pack<T>() of this program made `bytes`.
+/// REQUIRES: `bytes` came from pack<T>() in the same program.
 template <class T>
 T unpack(std::string_view bytes) {
   const node::Options none;

@@ -14,7 +14,7 @@
 namespace snowflk::sim::page {
 namespace {
 
-/// The commands of a long log would be most of its page.
+/// Only this many entries show their command, or a long log would dominate the report's size.
 constexpr u64 kCommandsShown = 1000;
 
 static_assert(std::variant_size_v<Happening> < kFault);
@@ -109,14 +109,14 @@ void Columns::ended(const World& world) {
   }
 }
 
-/// One event stands for the whole trial.
+/// Records a failed probe as a single event that shows the final state of the probed copy.
 void Columns::failed_in_trial(const World* copy) {
   in_trial_ = true;
   shows_copy_ = copy != nullptr;
   if (copy == nullptr) return;
   data_.add({.microseconds = static_cast<u64>(copy->now().value) / 1000,
              .kind = std::variant_size_v<Happening>,
-             .text = "the trial on a copy of the cluster has led to this state"});
+             .text = "the probe on a copy of the cluster led to this state"});
   note_world(*copy);
   for (const NodeId node : copy->nodes()) note_entries(*copy, node, {}, LogIndex{UINT32_MAX});
 }
@@ -153,7 +153,7 @@ void Columns::note_node(const World& world, NodeId node) {
   data_.set_node(lane, facts);
   note_timer(world, node);
   const std::array<u32, 3> keys_from{facts.applied, facts.keys, facts.standing};
-  // Without a log, no index shows when keys change.
+  // A node without Raft has no applied index to signal a change, so always reread its keys.
   if (std::exchange(seen_[lane].keys_from, keys_from) != keys_from || !world.raft(node)) {
     data_.set_keys(lane, keys_of(world.host(node)));
   }
@@ -205,7 +205,8 @@ void Columns::note_links(const World& world) {
   }
 }
 
-/// An operation of a script begins with its request.
+/// Records client operations. A scripted one has no Invoked event, so it starts when its request
+/// arrives.
 void Columns::note_call(const StepRecord& record) {
   const auto begun = [&](OperationId id, u32 client) -> CallRow& {
     if (calls_.size() <= id.value) calls_.resize(id.value + 1);
@@ -233,7 +234,7 @@ std::string Columns::finish(std::string_view about) {
   std::vector<std::string_view> kinds = names_of(std::type_identity<Happening>{});
   kinds.emplace_back("trial");
   std::string members{about};
-  // The viewer then draws no terms and no logs.
+  // Tells the viewer not to draw terms and logs.
   if (!scenario_.system().has_properties(PropertyFamily::raft)) members += R"(,"store":true)";
   if (in_trial_) members += R"(,"in_trial":true)";
   return data_.pack(members, {.kinds = kinds, .messages = messages});

@@ -1,4 +1,4 @@
-// Collects a run of the simulator for its page.
+// Observes a simulator run and collects the data for its HTML report.
 #pragma once
 
 #include <array>
@@ -15,10 +15,10 @@ namespace snowflk::sim::page {
 
 class Columns : public scenario::Watcher {
  public:
-  /// `scenario` must outlive it. The notes of its steps are captions of the story.
+  /// `scenario` must outlive this object. The notes on its script steps become captions.
   Columns(const scenario::Scenario& scenario, u32 nodes)
       : scenario_(scenario), data_(nodes), seen_(nodes + 1) {}
-  /// A copy that goes on with `scenario`, whose first `steps_done` steps are those of `other`.
+  /// Copies `other` to continue with `scenario`, which shares its first `steps_done` script steps.
   Columns(const Columns& other, const scenario::Scenario& scenario, std::size_t steps_done);
 
   void event(const World& world, const StepRecord& record) override;
@@ -28,15 +28,16 @@ class Columns : public scenario::Watcher {
   void ended(const World& world) override;
   [[nodiscard]] const PageData& data() const { return data_; }
 
-  /// PageData::pack() of the run.
+  /// Returns the serialized report data; see PageData::pack().
   [[nodiscard]] std::string finish(std::string_view about);
 
  private:
-  /// What the page has of a node so far.
+  /// What has been recorded about a node so far.
   struct Seen {
     Instant election = kNever;
-    bool has_log = false;  // The run of a journal begins with a node that has started before.
-    std::array<u32, 3> keys_from{};  // Its keys change only with these numbers.
+    bool has_log = false;  // initial log recorded; in a journal replay the node has no start event
+    // applied index, key count and role when the keys were last read
+    std::array<u32, 3> keys_from{};
     DirectoryView directory;
   };
 
@@ -51,10 +52,10 @@ class Columns : public scenario::Watcher {
 
   const scenario::Scenario& scenario_;
   PageData data_;
-  std::vector<Seen> seen_;     // by lane
-  std::size_t next_step_ = 0;  // No step before it has a note that is still to come.
+  std::vector<Seen> seen_;     // indexed by PageData::lane()
+  std::size_t next_step_ = 0;  // first script step whose note has not been recorded yet
   Messages messages_;
-  std::vector<CallRow> calls_;  // by operation
+  std::vector<CallRow> calls_;  // indexed by operation id
   bool in_trial_ = false;
   bool shows_copy_ = false;
 };

@@ -7,7 +7,8 @@
 namespace snowflk::sim::page {
 namespace {
 
-/// The last entry with a damaged byte in its payload; 0: there is none, or the log is not open.
+/// Returns the index of the last entry whose payload overlaps `damage`, or 0 if there is none or
+/// the log is not open.
 u32 entry_hit_by(const DiskDamage& damage, const SimNode& node) {
   const raft::Raft* raft = node.raft();
   if (raft == nullptr || damage.file.kind != bitcask::FileKind::segment) return 0;
@@ -53,7 +54,7 @@ bool DirectoryView::observe(const Host& host, const StepRecord& record) {
     return changed ||
            (done->action != DiskActionKind::sync && done->action != DiskActionKind::sync_directory);
   }
-  // Only a repair writes over the bytes of a numbered file.
+  // Numbered files are append-only, so only a repair overwrites their bytes.
   const bool overwrites = host.node->activity().repairing || !bitcask::is_numbered(done->file.kind);
   return (overwrites && mend(done->file)) || changed;
 }
@@ -76,7 +77,7 @@ std::vector<FileSeen> DirectoryView::files(const Host& host) {
       file.entry = std::max(file.entry, known.entry);
     }
   }
-  // A new directory uses the names of the lost one again.
+  // Forget deleted files: after a wipe, the new data directory reuses their names.
   std::erase_if(known_, [&](const Known& known) {
     return std::ranges::find(found, known.damage.file, &bitcask::FoundFile::file) == found.end();
   });

@@ -1,4 +1,4 @@
-// The files of one simulated node as the page shows them, with the damage that is not mended yet.
+// The files of one simulated node, with their unrepaired corruption, for the HTML report.
 #pragma once
 
 #include <vector>
@@ -13,17 +13,18 @@ struct Host;
 
 namespace snowflk::sim::page {
 
-/// A disk remembers all damage for good. This follows what the node does about it.
+/// The simulated disk lists all corruption that was ever injected. This class tracks which of it
+/// the node has repaired.
 class DirectoryView {
  public:
-  /// Takes an event of the node. Returns whether its files may have changed.
+  /// Processes one of the node's events. Returns true if its files may have changed.
   bool observe(const Host& host, const StepRecord& record);
   std::vector<FileSeen> files(const Host& host);
 
  private:
   struct Known {
     DiskDamage damage;
-    u32 entry = 0;  // that it has hit; 0: none is known
+    u32 entry = 0;  // index of the corrupted log entry; 0 if unknown
     bool mended = false;
   };
 

@@ -56,7 +56,7 @@ std::string text_of(const raft::PreVoteReply& m, NodeId from) {
   return fmt::format("{} would grant its vote in term {}", story::n(from), m.term.value);
 }
 
-/// "term 3, round 17"
+/// Fallback that lists the numeric fields, such as "term 3, round 17".
 template <class Message>
 std::string text_of(const Message& message, NodeId /*from*/) {
   std::string text;
@@ -72,7 +72,7 @@ std::string text_of(const Message& message, NodeId /*from*/) {
 }
 
 std::string text_of_frame(const FrameDelivered& frame, Bytes bytes) {
-  if (frame.damaged) return "a bit of it was flipped on the way";
+  if (frame.damaged) return "a bit was flipped in transit";
   if (frame.impossible == Impossible::none) return frame_text(frame.from, bytes);
   return fmt::format("replaced by an impossible message ({})", name_of(frame.impossible));
 }
@@ -81,15 +81,15 @@ std::string text_of_frame(const FrameDelivered& frame, Bytes bytes) {
 std::string text_of_happening(const Happening& what) {
   if (const auto* crash = std::get_if<NodeCrashed>(&what)) {
     return crash->kind == CrashKind::process
-               ? "its process is killed, but the page cache stays"
+               ? "its process is killed, but the page cache survives"
                : "its machine loses power, so unsynced data may be lost";
   }
-  if (std::holds_alternative<NodePaused>(what)) return "its process stands still";
-  if (std::holds_alternative<NodeResumed>(what)) return "its process runs again";
+  if (std::holds_alternative<NodePaused>(what)) return "its process is paused";
+  if (std::holds_alternative<NodeResumed>(what)) return "its process resumes";
   return story::phrase(what);
 }
 
-/// "n1 votes ...", "n1's commit index ..."
+/// Prefixes a phrase with its node: "n1 votes ...", "n1's commit index ...".
 std::string with_subject(NodeId node, const std::string& phrase) {
   if (phrase.empty()) return {};
   if (phrase.starts_with("its ")) return story::n(node) + "'s" + phrase.substr(3);
@@ -116,7 +116,7 @@ std::string text_of_call(const World& world, const StepRecord& record) {
   const Operation& operation = history.operation(id);
   std::string command = story::phrase_command(history, operation);
   if (returned == nullptr) return command;
-  // The stage reads the outcome and the reply from this text.
+  // The viewer's animation parses the outcome and the reply out of this text.
   const std::string reply = story::phrase_reply(history.reply(operation));
   return fmt::format("{}: {}{}{}", command, name_of(returned->outcome), reply.empty() ? "" : ", ",
                      reply);
@@ -166,14 +166,14 @@ std::string event_text(const World& world, const StepRecord& record) {
     names_sender = text.starts_with(story::n(frame->from));
   }
   add(text, node.describe_fault(record.what).value_or(text_of_happening(record.what)));
-  // After a sentence about the sender, a phrase without a subject would seem to be about it too.
+  // If the text so far is about the sender, name the receiver to avoid ambiguity.
   const auto tell = [&](const std::string& phrase) {
     add(text, names_sender ? with_subject(record.node, phrase) : phrase);
   };
   for (const std::string& phrase : node.describe_actions(record, true)) tell(phrase);
   for (const node::Event& event : record.effects->events) {
     if (const auto* of_raft = std::get_if<raft::Event>(&event)) {
-      // Its log is gone if the node halted in this step.
+      // The node has no log if it halted in this step.
       if (!actor.raft) continue;
       if (const auto* commit = std::get_if<raft::CommitAdvanced>(of_raft)) {
         tell(fmt::format("its commit index is {}", commit->commit_index.value));
@@ -186,7 +186,7 @@ std::string event_text(const World& world, const StepRecord& record) {
   tell(notes.failure);
   tell(first_refusal(*record.effects));
   for (const node::Halt& halt : record.effects->halt) tell("halts: " + halt.reason);
-  // The page takes the text apart at these.
+  // The viewer splits the text at "prints: ".
   for (const std::string& line : notes.printed) add(text, "prints: " + line);
   return text;
 }

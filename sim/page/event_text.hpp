@@ -1,4 +1,4 @@
-// What the page says of an event, beside its kind.
+// Titles and descriptions of events for the HTML report.
 #pragma once
 
 #include <string>
@@ -11,13 +11,13 @@ class World;
 
 namespace snowflk::sim::page {
 
-/// What a whole message says. May be empty.
+/// Describes the contents of an intact message. May be empty.
 std::string frame_text(NodeId from, Bytes bytes);
 
-/// "append_entries from n1", "disk op finished"
+/// The event's title, such as "append_entries from n1" or "disk op finished".
 std::string event_title(const StepRecord& record);
 
-/// "n2 grants its vote in term 3; n1 is elected: leads term 3". May be empty.
+/// The event's description, such as "n2 grants its vote in term 3". May be empty.
 std::string event_text(const World& world, const StepRecord& record);
 
 }  // namespace snowflk::sim::page

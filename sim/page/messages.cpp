@@ -10,7 +10,7 @@
 namespace snowflk::sim::page {
 namespace {
 
-/// The messages of a user's Raft come after all of ours.
+/// Returns the frame's index in PageNames::messages. User-defined types follow the built-in ones.
 u8 place_of(Bytes frame) {
   if (const auto message = user_message_in(frame)) {
     return static_cast<u8>(1 + wire::kFrameKinds.size() + message->place);
@@ -30,7 +30,7 @@ u32 microseconds_between(VirtualTime from, VirtualTime to) {
 MessageRow row_of_frame(const World& world, NodeId from, NodeId to, Bytes frame, PageData& data) {
   Event read;
   read_message(frame, read);
-  // In a replay, the sender may have no host.
+  // Use the first host: in a journal replay, the sender may not be simulated.
   const auto own = world.lives().hosts().front().node->describe_message(frame);
   return {.event = data.events(),
           .text = data.id_of(own ? *own : frame_text(from, frame)),

@@ -1,4 +1,4 @@
-// What a page knows of messages: their kinds, and which of them wait or never arrive.
+// Message data for the HTML report: message types, and which messages are held or never arrive.
 #pragma once
 
 #include <map>
@@ -10,21 +10,22 @@
 
 namespace snowflk::sim::page {
 
-// The page of a real cluster uses these three too.
+// The live view of a real cluster also uses the next three functions.
 /// Sets the message, the answer and the entries of `event` from a frame.
 void read_message(Bytes bytes, Event& event);
 bool is_housekeeping(Bytes frame);
-/// For PageNames::messages.
+/// The names of all message types, for PageNames::messages.
 std::vector<std::string_view> message_names();
 
-/// Follows each message from its sending on. One that arrives is an event, and needs no row.
+/// Tracks sent messages to produce the rows for lost and held ones. A delivered message already
+/// appears as an event.
 class Messages {
  public:
-  /// `event` is the newest one of `data`.
+  /// REQUIRES: `event` is the event most recently added to `data`.
   void observe(const World& world, const StepRecord& record, const Event& event, PageData& data);
-  /// Notes which messages a script has begun or ceased to hold.
+  /// Records which messages the script has started or stopped holding.
   void follow_holds(const World& world, PageData& data);
-  /// The run ends, so what the network still has is not lost.
+  /// Called at the end of the run, to mark messages that are still in flight as not lost.
   void end(const World& world, PageData& data);
   void finish(PageData& data);
 
@@ -35,13 +36,14 @@ class Messages {
   };
   using Place = std::vector<Sent>::iterator;
 
-  /// `frame` is 0 if the message was damaged on its way. Then one of its kind will do.
+  /// Finds a sent message by its hash, `frame`. For a message corrupted in transit, pass 0 to match
+  /// by type.
   Place find(const MessageRow& row, u64 frame);
   void begin_waits(const World& world, PageData& data);
 
-  std::vector<Sent> sent_;  // those that have not arrived, by event
+  std::vector<Sent> sent_;  // not yet delivered, sorted by sending event
   std::vector<WaitRow> waits_;
-  /// By the number of a held message: its place in waits_, and its frame_hash().
+  /// Maps a held message's number to its index in `waits_` and its frame_hash().
   std::map<u64, std::pair<std::size_t, u64>> waiting_;
   u64 newest_held_ = 0;
 };

@@ -29,7 +29,7 @@ NodeFacts facts_of_view(const std::optional<RaftView>& raft, story::Standing sta
   return facts;
 }
 
-/// A user's Raft shows none of this.
+/// Adds membership, votes and replication progress. A user's Raft does not expose these.
 void add_members(const raft::Raft* raft, const PageData& data, NodeFacts& facts) {
   if (raft == nullptr) return;
   const bool leads = raft->role() == raft::Role::leader;
@@ -92,7 +92,8 @@ NodeFacts facts_of(const raft::Raft* raft, const NodeStatus& status, story::Stan
   return facts;
 }
 
-/// It ends with one of the promises. That of a single voter never ends.
+/// The lease ends when too few voters' lease grants remain for a majority. A sole voter's lease
+/// never ends.
 Instant lease_end(const raft::Raft* raft, Instant now) {
   if (raft == nullptr || !raft->has_lease(now)) return kLongAgo;
   Instant end = kNever;

@@ -1,4 +1,4 @@
-// Reads from a node what its page shows.
+// Extracts the node state that the HTML report shows.
 #pragma once
 
 #include <vector>
@@ -9,14 +9,15 @@
 
 namespace snowflk::sim::page {
 
-/// Of a simulated node. `data` gives each node its lane.
+/// Returns the state of a simulated node. `data` maps node ids to display lanes.
 NodeFacts facts_of(const World& world, NodeId node, const PageData& data);
-/// Of a real one, without its lease.
+/// Returns the state of a real node. The lease is not filled in.
 NodeFacts facts_of(const raft::Raft* raft, const NodeStatus& status, story::Standing standing);
-/// When the lease ends that `raft` has `now`; kLongAgo: it has none, or is null.
+/// Returns when the leader lease held at `now` expires, or kLongAgo if there is no lease or `raft`
+/// is null.
 Instant lease_end(const raft::Raft* raft, Instant now);
 
-/// Empty if the node is down, or has more than kKeysShown.
+/// Returns the node's keys, or none if it is down or has more than kKeysShown.
 std::vector<KeySeen> keys_of(const Host& host);
 
 }  // namespace snowflk::sim::page

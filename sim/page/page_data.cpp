@@ -33,7 +33,7 @@ void write_names(trace::JsonWriter& json, std::string_view key, Enum last) {
   write_names(json, key, names);
 }
 
-/// Puts columns behind each other, and lists them in the JSON object.
+/// Concatenates columns and lists them in the JSON header.
 class Packer {
  public:
   explicit Packer(trace::JsonWriter& json) : json_(json) {}
@@ -56,7 +56,7 @@ class Packer {
     };
     with_fields<Row>([&](const auto&... field) { (add_column(field), ...); });
   }
-  /// The same, with the rows of all nodes concatenated.
+  /// Adds a column for each field of `Row`, with the rows of all nodes concatenated.
   template <class Row>
   void add_table(const std::string& prefix, const std::vector<std::vector<Row>>& nodes) {
     std::vector<Row> all;

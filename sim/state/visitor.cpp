@@ -7,8 +7,8 @@
 namespace snowflk::sim::state {
 namespace {
 
-constexpr u64 kHashKey = 0x7374617465;
-constexpr std::string_view kHosts = "hosts";  // of a world: listed as n1, n2 ...
+constexpr u64 kHashKey = 0x7374617465;        // ASCII "state"
+constexpr std::string_view kHosts = "hosts";  // elements of this member are printed as n1, n2, ...
 
 }  // namespace
 
@@ -25,7 +25,7 @@ void Visitor::bytes(Bytes bytes) {
 }
 
 void Visitor::page(const PageBytes& page) {
-  // A cache and its platter often share a page: it is hashed once.
+  // The cached and the durable version of a page are often shared, so hash it only once.
   if (!last_page_hash_ || !page.shares(last_page_)) {
     last_page_ = page;
     last_page_hash_ = page.hash(kHashKey);
@@ -60,7 +60,8 @@ void Visitor::enter_element(std::size_t place) {
 }
 
 void Visitor::enter_measured(std::string_view name) {
-  if (unnamed_ != 0 || lengths_.size() == 5) {
+  constexpr std::size_t kPathComponentsMax = 5;
+  if (unnamed_ != 0 || lengths_.size() == kPathComponentsMax) {
     unnamed_ += 1;
     return;
   }
@@ -78,7 +79,7 @@ void Visitor::leave_measured() {
 }
 
 void Visitor::add_measured() {
-  // Most parts are single numbers, which are not worth a row.
+  // Most members are single scalars, too small to report.
   constexpr u64 kBytesMin = 64;
   const Size size = std::exchange(measured_, {});
   if (size.numbers + size.buffers < kBytesMin) return;

@@ -1,7 +1,7 @@
-// Receives every part of a state from the walk (sim/state/walk.hpp). Makes a digest of them, a list
-// with the name of each part, or the sums of their sizes.
+// The visitor for the state traversal in sim/state/walk.hpp. Depending on its constructor, it
+// computes a digest, dumps every field by name, or sums memory usage per field.
 //
-// One class does all three, so that the walk is compiled once.
+// One class does all three so that the traversal templates are instantiated only once.
 #pragma once
 
 #include <map>
@@ -20,20 +20,20 @@ template <class T>
 concept Number = std::is_arithmetic_v<T> || std::is_enum_v<T> || Scalar<T>;
 
 struct Size {
-  u64 numbers = 0;  // bytes of numbers, also of those in tables and queues
-  u64 buffers = 0;  // bytes of texts and of other buffers
+  u64 numbers = 0;  // bytes in scalars, including those inside containers
+  u64 buffers = 0;  // bytes in strings and byte buffers
 };
-/// By the path of a part, such as "store.writer.batch". A path has at most five names, and
-/// ends at the first container.
+/// Memory usage by member path, such as "store.writer.batch". A path has at most five components
+/// and stops at the first container.
 using Sizes = std::map<std::string, Size>;
 
 class Visitor {
  public:
-  /// Makes a digest.
+  /// Computes a digest.
   Visitor() = default;
-  /// Appends one line for each part to `list`, which is borrowed.
+  /// Appends one "path = value" line per field to `list`, which must outlive the visitor.
   explicit Visitor(std::string& list) : list_(&list) {}
-  /// Adds to `sizes`, which is borrowed.
+  /// Adds memory usage to `sizes`, which must outlive the visitor.
   explicit Visitor(Sizes& sizes) : sizes_(&sizes) {}
 
   template <Number T>
@@ -55,15 +55,15 @@ class Visitor {
     }
   }
   void bytes(Bytes bytes);
-  /// A page of a disk.
+  /// Visits a page of a simulated disk.
   void page(const PageBytes& page);
 
-  /// What follows, up to leave(), is in the member `name`.
+  /// Descends into the member `name`, until the matching leave().
   void enter(std::string_view name) {
     if (list_ != nullptr) enter_member(name);
     if (sizes_ != nullptr) enter_measured(name);
   }
-  /// What follows, up to leave(), is in the element `place`.
+  /// Descends into the container element at index `place`, until the matching leave().
   void enter(std::size_t place) {
     if (list_ != nullptr) enter_element(place);
     if (sizes_ != nullptr) unnamed_ += 1;
@@ -93,12 +93,12 @@ class Visitor {
 
   std::string* list_ = nullptr;
   std::string path_;                  // "n2.node.raft.commit_index"
-  std::vector<std::size_t> lengths_;  // of the path, before each of its names was added
+  std::vector<std::size_t> lengths_;  // length of `path_` before each component was added
   bool in_host_ = false;
 
   Sizes* sizes_ = nullptr;
-  Size measured_;    // what the present path has, and is not in sizes_ yet
-  u64 unnamed_ = 0;  // how many levels below the present path the walk is
+  Size measured_;    // size of the current path, not yet added to `sizes_`
+  u64 unnamed_ = 0;  // depth of the traversal below the current path
 };
 
 }  // namespace snowflk::sim::state

@@ -1,8 +1,8 @@
-// Shows a visitor every part of a value.
+// Traverses every field of a value with a `Visitor`, to hash, dump or measure a simulation's state.
 //
-// A class is walked through its list of members (core/base/state.hpp), a described struct through
-// its fields, a container through its elements. Equal states are shown alike: nothing that is shown
-// depends on addresses, capacities or padding.
+// A class is traversed through its SNOWFLK_STATE list (core/base/state.hpp), a struct through its
+// SNOWFLK_FIELDS list, and a container through its elements. Equal states produce identical
+// traversals: nothing visited depends on addresses, capacities or padding.
 #pragma once
 
 #include <algorithm>
@@ -26,11 +26,11 @@ namespace snowflk::sim::state {
 
 /// A member as its class's SNOWFLK_STATE lists it.
 struct ListedMember {
-  std::string_view name;  // without its underscore
+  std::string_view name;  // without the trailing underscore
   bool is_state = true;
 };
 
-/// Reads "SNOWFLK_NOT_STATE(options_), log_".
+/// Parses a stringified member list, such as "SNOWFLK_NOT_STATE(options_), log_".
 template <std::size_t kCount>
 consteval std::array<ListedMember, kCount> read_list(std::string_view list) {
   std::array<ListedMember, kCount> members;
@@ -61,7 +61,7 @@ struct StateAccess {
   /// Calls visit(member...) with all members of `value`.
   template <class T, class Visit>
   static void visit(const T& value, Visit&& visit) {
-    T::bind_members(value);  // Does not compile if the list lacks one.
+    T::bind_members(value);  // Fails to compile if the list omits a member.
     value.visit_members(visit);
   }
   template <class T, std::size_t kCount>
@@ -75,7 +75,7 @@ namespace snowflk::sim::state {
 template <class T>
 void walk(Visitor& visitor, const T& value);
 
-/// Defined in walk_node.cpp, so that this header need not include the parts of a node.
+/// Defined in walk_node.cpp, so that this header need not include the node's internals.
 void walk_node(Visitor& visitor, const node::Node& node);
 
 template <bool kIsState = true, class T>
@@ -107,14 +107,14 @@ void walk_elements(Visitor& visitor, const Row& row) {
   }
 }
 
-/// Shows whether there is a value, and then the value.
+/// Visits a presence flag, and then the value if there is one.
 template <class T>
 void walk_maybe(Visitor& visitor, const T* held) {
   visitor.value(held != nullptr);
   if (held != nullptr) walk(visitor, *held);
 }
 
-// Types that are neither described nor list their members.
+// Overloads for containers and wrappers, which have no member list.
 template <class T>
 void walk_kind(Visitor& visitor, const std::optional<T>& value) {
   walk_maybe(visitor, value ? &*value : nullptr);
@@ -179,7 +179,7 @@ void walk(Visitor& visitor, const T& value) {
   } else if constexpr (StateAccess::kHasList<T>) {
     walk_members(visitor, value);
     if constexpr (std::is_same_v<T, Schedule>) {
-      // Shows the events in order. Where each lies in the heap is the library's choice.
+      // Visit the events in sorted order: the heap layout depends on the standard library.
       walk_member(visitor, "pending", value.in_order());
     }
   } else if constexpr (Described<T>) {

@@ -1,4 +1,5 @@
-// The node of an event, with its role and term after the event: the columns of a line.
+// The node on which an event happened, with its role and term afterwards. These fill the node, role
+// and term columns of a story line.
 #pragma once
 
 #include <string_view>
@@ -21,7 +22,7 @@ enum class Standing : u8 {
   booting,
   waiting,
   refusing,
-  up,  // a node without a Raft
+  up,  // a running node that does not use Raft
   follower,
   learner,
   removed,
@@ -34,19 +35,19 @@ std::string_view name_of(Standing standing);
 Standing standing_in(raft::Role role);
 
 struct Actor {
-  NodeId node;  // nobody: the world, a client or the script
+  NodeId node;  // unset for events of the network, a client or the script
   Standing standing = Standing::down;
   Term term;
   std::optional<RaftView> raft{};
   const raft::Raft* core = nullptr;  // null unless it runs core/raft
   bool state_differs = false;
-  // These are null for nobody, and for a real node.
+  // Both are null if `node` is unset or is a real node.
   const SimNode* source = nullptr;
   const Disk* disk = nullptr;
   std::string label{};  // shown instead of the role
 };
 
-/// As it is now. Borrows from `world`.
+/// Returns the node's current state. The result points into `world`.
 Actor actor_of(const World& world, NodeId node);
 
 }  // namespace snowflk::sim::story

@@ -13,7 +13,7 @@ void Answers::observe(const StepRecord& record) {
   for (const node::Reply& reply : record.effects->replies) {
     const std::string error = phrase_refusal(reply);
     const std::vector<OperationId>& operations = arrived_[reply.client.value];
-    const u64 number = reply.request.value;  // The requests of a connection count from 1.
+    const u64 number = reply.request.value;  // Requests on a connection are numbered from 1.
     if (error.empty() || number == 0 || number > operations.size()) continue;
     errors_[operations[number - 1]] = error;
   }
@@ -28,7 +28,7 @@ std::string Answers::phrase(const Returned& returned, const History& history) co
   }
   const auto error = errors_.find(returned.operation);
   if (returned.outcome == Outcome::failed) {
-    // Without a refusal, a client is sure of a failure only if it could not connect.
+    // A definite failure without an error reply means that the client could not connect.
     return fmt::format("client {} learns that {} failed: {}", returned.client, command,
                        error == errors_.end() ? "its node is down" : error->second);
   }

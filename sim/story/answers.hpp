@@ -1,7 +1,7 @@
-// How a client's operation has ended, and why it failed.
+// Describes the outcome of a client operation, including why it failed.
 //
-// A history does not keep the error with which a node refuses a request, so this class notes it
-// when the node sends it.
+// The history does not store the error with which a node rejects a request, so this class records
+// it when the node sends the reply.
 #pragma once
 
 #include <map>
@@ -17,7 +17,7 @@ class Answers {
  public:
   /// REQUIRES: it is called for every event of the run.
   void observe(const StepRecord& record);
-  /// "client 1 gets OK for SET x 1", "client 2 learns that SET x 1 failed: BUSY ..."
+  /// Describes the outcome, such as "client 1 gets OK for SET x 1".
   [[nodiscard]] std::string phrase(const Returned& returned, const History& history) const;
 
  private:

@@ -13,8 +13,8 @@
 namespace snowflk::sim::story {
 namespace {
 
-constexpr u64 kRowShown = 24;     // entries, before terms are counted
-constexpr u64 kEntriesShown = 3;  // of a range
+constexpr u64 kRowShown = 24;     // longer rows of terms are run-length encoded
+constexpr u64 kEntriesShown = 3;  // maximum entries described per range
 
 std::string term_row(const raft::Log& log, LogIndex first, LogIndex last) {
   const bool is_long = last.value - first.value >= kRowShown;

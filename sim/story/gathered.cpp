@@ -74,7 +74,7 @@ std::string Gathered::phrase_leader() const {
 
 std::string Gathered::phrase_clients() const {
   static_assert(static_cast<u8>(Outcome::pending) == 0);
-  constexpr std::array<std::string_view, 4> kWords{"asked", "answered", "refused", "unknown"};
+  constexpr std::array<std::string_view, 4> kWords{"sent", "answered", "refused", "unknown"};
   std::string text = "clients:";
   for (std::size_t i = 0; i < kWords.size(); ++i) {
     if (outcomes_[i] == 0) continue;

@@ -1,5 +1,6 @@
-// Counts what is too frequent for a line each in a run of many operations: commands, entries, clock
-// jumps, failed reads. The counts are told in one line before the next line of another kind.
+// Aggregates events that are too frequent to print individually in a run with many operations:
+// commands, log entries, clock jumps and failed reads. Each count is printed as one summary line
+// ahead of a later regular line.
 #pragma once
 
 #include <array>
@@ -15,7 +16,7 @@
 
 namespace snowflk::sim::story {
 
-/// A line that waits: the time and the node of the last event in it.
+/// A summary line, with the time and node of the last event that it covers.
 struct KeptBack {
   VirtualTime at;
   Actor actor;
@@ -32,11 +33,11 @@ class Gathered {
   /// is_of(leader).
   void append(VirtualTime at, const Actor& leader, LogIndex first, LogIndex last);
   void commit(VirtualTime at, const Actor& leader, LogIndex first, LogIndex last);
-  /// Whether entries of `leader` can be added: none of another leader or term are waiting.
+  /// Returns true unless entries from a different leader or term are still waiting to be printed.
   [[nodiscard]] bool is_of(const Actor& leader) const;
 
-  /// The lines that are due at `now`, in the order of time. Counts of clients, clocks and disks
-  /// wait until they cover a second, unless `all`.
+  /// Removes and returns the summary lines that are due at `now`, in time order. Unless `all` is
+  /// set, client, clock and disk counts are held until they span one second.
   std::vector<KeptBack> take(VirtualTime now, bool all);
 
  private:
@@ -52,11 +53,11 @@ class Gathered {
     void add(VirtualTime at);
     [[nodiscard]] bool is_due(VirtualTime now, bool all) const;
   };
-  /// A small fault: how often it came, and on which nodes.
+  /// How often one type of minor fault occurred, and on which nodes.
   struct Faults {
     Span span;
     u64 count = 0;
-    u32 nodes = 0;  // bit id - 1
+    u32 nodes = 0;  // bitmask; bit 0 is node 1
     void add(VirtualTime at, NodeId node);
   };
   void widen(Range& range, VirtualTime at, const Actor& leader, Range more);
@@ -70,7 +71,7 @@ class Gathered {
   Range appends_;
   Range commits_;
   Span clients_;
-  std::array<u64, 4> outcomes_{};  // by Outcome; pending counts what was asked
+  std::array<u64, 4> outcomes_{};  // indexed by Outcome; `pending` counts requests sent
   Faults jumps_;
   Faults failed_reads_;
 };

@@ -6,8 +6,8 @@
 
 namespace snowflk::sim::story {
 
-/// Sorts by `time`; lines of the same time keep their order. It is quadratic, for the few lines
-/// that wait together. Not std::stable_sort: one of our two compilers calls its buffer deprecated.
+/// Stable insertion sort by `time`. It is quadratic, but only a few lines are ever buffered.
+/// std::stable_sort would trigger a deprecation warning with one of the supported compilers.
 template <typename Line, typename Time>
 void put_in_order(std::vector<Line>& lines, Time time) {
   for (auto line = lines.begin(); line != lines.end(); ++line) {

@@ -23,7 +23,7 @@ namespace {
 std::string_view why(raft::StepDownReason reason) {
   switch (reason) {
     case raft::StepDownReason::newer_term: return "there is a newer term";
-    case raft::StepDownReason::lost_quorum: return "no majority answers it";
+    case raft::StepDownReason::lost_quorum: return "it lost its quorum";
     case raft::StepDownReason::stopping: return "it is told to stop";
     case raft::StepDownReason::disk_full: return "its disk is full";
     case raft::StepDownReason::disk_stalled: return "its disk stalls";
@@ -47,8 +47,8 @@ std::string_view why(node::Hindrance hindrance) {
   switch (hindrance) {
     case node::Hindrance::silent: return "that node does not answer";
     case node::Hindrance::too_slow: return "that node is too slow";
-    case node::Hindrance::own_room: return "it needs the room on its own disk";
-    case node::Hindrance::no_room: return "that node has no room";
+    case node::Hindrance::own_room: return "it needs to free its own disk space";
+    case node::Hindrance::no_room: return "that node is out of disk space";
   }
   return "?";
 }
@@ -60,10 +60,11 @@ std::string why(wire::FrameFault fault) {
   return fmt::format("bad {}", name_of(fault));
 }
 
-/// A step may use two configurations, and only the last one can be named.
+/// A step may adopt two configurations. Members are listed only for the last, which the node still
+/// has.
 std::string phrase_configuration(const Actor& actor, const raft::ConfigurationUsed& used) {
   const std::string which = used.index == LogIndex{}
-                                ? "its first configuration again"
+                                ? "its initial configuration again"
                                 : fmt::format("the configuration of entry {}", used.index.value);
   const raft::Raft* raft = actor.core;
   if (raft == nullptr || raft->configuration_index() != used.index) return "uses " + which;
@@ -78,11 +79,10 @@ std::string of_raft(const raft::Event& event, const Actor& actor,
   return std::visit<std::string>(
       Overloaded{
           [](const raft::PreVoteStarted& e) {
-            return fmt::format("hears no leader: asks who would vote for it in term {}",
-                               e.term.value);
+            return fmt::format("times out: starts a pre-vote for term {}", e.term.value);
           },
           [](const raft::ElectionStarted& e) {
-            return fmt::format("stands for election in term {}, votes for itself", e.term.value);
+            return fmt::format("starts an election in term {}, votes for itself", e.term.value);
           },
           [&](const raft::VoteGranted& e) {
             if (e.candidate == self) return std::string{};
@@ -95,7 +95,7 @@ std::string of_raft(const raft::Event& event, const Actor& actor,
             return fmt::format("steps down as leader of term {}: {}", e.term.value, why(e.reason));
           },
           [&](const raft::TermAdopted& e) {
-            // Its vote, or the leader that it follows, tells the term too.
+            // Omit this if a line about a vote or a new leader already gives the term.
             if (has_event<raft::VoteGranted>(step)) return std::string{};
             if (has_event<raft::LeaderFollowed>(step)) return std::string{};
             return fmt::format("learns of term {} from {}", e.term.value, n(e.from));
@@ -106,23 +106,23 @@ std::string of_raft(const raft::Event& event, const Actor& actor,
           },
           [&](const raft::EntriesAppended& e) {
             const LogIndex last{e.first.value + e.count - 1};
-            if (!actor.raft) {  // It has stopped in the same step.
+            if (!actor.raft) {  // The node stopped in this step, so its log is unavailable.
               return fmt::format("appends entries up to {}", last.value);
             }
             return fmt::format("appends {} ({})", phrase_entries(actor, e.first, last),
                                phrase_terms(*actor.raft->log, e.first, last));
           },
           [](const raft::LogTruncated& e) {
-            return fmt::format("removes its entries from {} on: they conflict with the leader's",
+            return fmt::format("truncates its log from entry {}: it conflicts with the leader's",
                                e.from.value);
           },
-          [](const raft::CommitAdvanced&) { return ""; },  // Story::observe_commit()
+          [](const raft::CommitAdvanced&) { return ""; },  // see Story::observe_commit()
           [&](const raft::ConfigurationUsed& e) { return phrase_configuration(actor, e); },
           [](const raft::TransferBegun& e) {
-            return fmt::format("hands over to {}, and takes no writes meanwhile", n(e.to));
+            return fmt::format("starts a leadership transfer to {}, and pauses writes", n(e.to));
           },
           [](const raft::TransferGivenUp& e) {
-            return fmt::format("gives up handing over to {}", n(e.to));
+            return fmt::format("aborts the leadership transfer to {}", n(e.to));
           },
           [](const raft::MessageRefused& e) {
             return fmt::format("refuses a message from {}: {}", n(e.from), why(e.contradiction));
@@ -132,15 +132,15 @@ std::string of_raft(const raft::Event& event, const Actor& actor,
 }
 
 std::string of_tampering(const NodeTampered& e) {
-  if (e.how == Tampering::copy) return "its directory is copied";
+  if (e.how == Tampering::copy) return "its data directory is copied";
   if (e.how == Tampering::diverge) return "its state is silently corrupted";
-  return "is killed, and its directory is set back to an older copy";
+  return "is killed, and its data directory is rolled back to an older copy";
 }
 
 auto storage_phrases() {
   return Overloaded{
       [](const node::Restored& e) {
-        return fmt::format("continues from a snapshot up to entry {}", e.index.value);
+        return fmt::format("restores a snapshot up to entry {}", e.index.value);
       },
       [](const node::SnapshotTaken& e) {
         return fmt::format("has a snapshot up to entry {}; its log begins at {}", e.index.value,
@@ -153,7 +153,7 @@ auto storage_phrases() {
         return fmt::format("gets a copy of {} from {}", what, n(e.from));
       },
       [](const node::SnapshotWanted&) {
-        return "cannot patch the damage, and asks the leader for a snapshot";
+        return "cannot repair the damage in place, and asks the leader for a snapshot";
       },
       [](const node::Repaired&) { return "has repaired the damage"; },
       [](const node::SnapshotDamaged&) {
@@ -161,18 +161,19 @@ auto storage_phrases() {
       },
       [](const node::Removed&) { return "learns that it was removed"; },
       [](const node::ValueLacked& e) {
-        return fmt::format("lacks the damaged value that entry {} needs", e.index.value);
+        return fmt::format("applies entry {} without a value that is corrupt", e.index.value);
       },
       [](const node::RoomChanged& e) {
-        return e.full ? "has a full disk, and uses its reserve" : "has room again";
+        return e.full ? "has a full disk, and uses its reserved space"
+                      : "has free disk space again";
       },
       [](const node::InstallGivenUp& e) {
         return fmt::format("stops sending its snapshot to {}: {}", n(e.member), why(e.why));
       },
       [](const node::MemberLacksRoom& e) {
-        return fmt::format("hears that {} has no room to catch up", n(e.member));
+        return fmt::format("learns that {} lacks the disk space to catch up", n(e.member));
       },
-      [](const node::DataDropped&) { return "drops its data to make room for a snapshot"; },
+      [](const node::DataDropped&) { return "deletes its data to free space for a snapshot"; },
       [](const node::SnapshotReceived& e) {
         return fmt::format("has received the snapshot of {}, up to entry {}, and starts from it",
                            n(e.from), e.index.value);
@@ -193,14 +194,15 @@ std::string of_node(const node::NodeEvent& event, const Actor& actor) {
             return fmt::format("refuses a message from {}: {}", n(e.from), why(e.fault));
           },
           [&](const node::Refusing&) {
-            return fmt::format("refuses to vote, stand or serve: {}",
-                               actor.state_differs ? "its state differs" : "its log is damaged");
+            return fmt::format(
+                "refuses to vote, campaign or serve: {}",
+                actor.state_differs ? "its state has diverged" : "its log is damaged");
           },
           [](const node::StatesCompared& e) {
-            const char* found = e.differing == 0 ? "all that have answered agree again"
-                                : e.disputed     ? "no majority confirms the leader's"
-                                                 : "a minority differs";
-            return fmt::format("compares the states after entry {}: {}", e.index.value, found);
+            const char* found = e.differing == 0 ? "all replicas that replied agree again"
+                                : e.disputed     ? "no majority confirms the leader's state"
+                                                 : "a minority has diverged";
+            return fmt::format("compares replica states after entry {}: {}", e.index.value, found);
           },
           [](const node::OlderCopy& e) {
             return fmt::format("learns from {} that its directory is an older copy", n(e.told_by));
@@ -209,9 +211,9 @@ std::string of_node(const node::NodeEvent& event, const Actor& actor) {
             return fmt::format("refuses {}, whose data directory is not the expected one",
                                n(e.member));
           },
-          [](const node::Waiting&) { return "has a new directory: waits for the cluster"; },
+          [](const node::Waiting&) { return "has a new data directory: waits to be admitted"; },
           [](const node::NotKnown& e) {
-            return fmt::format("learns from {} that its directory is not that of the cluster",
+            return fmt::format("learns from {} that the cluster does not know its data directory",
                                n(e.by));
           },
           [](const node::VersionBegun& e) {
@@ -233,11 +235,11 @@ std::string of_store(const bitcask::Event& event) {
                                e.segment, e.offset);
           },
           [](const bitcask::RotFound& e) {
-            return fmt::format("finds rot in durable data (segment {}, offset {})", e.segment,
-                               e.offset);
+            return fmt::format("finds corruption in durable data (segment {}, offset {})",
+                               e.segment, e.offset);
           },
           [](const bitcask::FileMended& e) {
-            return fmt::format("has mended {} from its second copy",
+            return fmt::format("has repaired {} from its second copy",
                                bitcask::file_name({e.kind, e.number}));
           },
           [](const bitcask::NoSpace&) { return "has no space for more entries"; },
@@ -247,8 +249,11 @@ std::string of_store(const bitcask::Event& event) {
 }
 
 std::string of_links(const LinksChanged& links) {
-  const std::string_view state = links.open ? "joined" : links.jammed ? "jammed" : "cut";
-  if (links.from.nobody() && links.to.nobody()) return fmt::format("all links are {}", state);
+  const std::string_view state = links.open ? "restored" : links.jammed ? "jammed" : "cut";
+  if (links.from.nobody() && links.to.nobody()) {
+    if (links.open) return "partition healed";
+    return fmt::format("all links are {}", state);
+  }
   if (links.from.nobody()) return fmt::format("all links to {} are {}", n(links.to), state);
   if (links.to.nobody()) {
     return fmt::format("all links {} {} are {}", links.both_ways ? "of" : "from", n(links.from),
@@ -263,7 +268,7 @@ std::string of_split(const ClusterSplit& split) {
   for (u32 bit = 0; bit < 32; ++bit) {
     if ((split.side >> bit & 1) != 0) side += fmt::format(" n{}", bit + 1);
   }
-  return fmt::format("the network splits:{} on one side", side);
+  return fmt::format("the network is partitioned:{} on one side", side);
 }
 
 std::string of_kind_loss(const KindLost& lost) {
@@ -279,14 +284,14 @@ std::string of_kind_loss(const KindLost& lost) {
 
 std::string of_shape(const ClusterShaped& shaped) {
   if (shaped.over) {
-    return fmt::format("the network has no {} shape any more", name_of(shaped.shape));
+    return fmt::format("the {} partition is healed", name_of(shaped.shape));
   }
   switch (shaped.shape) {
     case NetworkShape::bridge:
-      return fmt::format("the network splits in two, and only {} sees both sides", n(shaped.node));
-    case NetworkShape::ring: return "the network is a ring: each node sees its two neighbours";
+      return fmt::format("the network is partitioned: only {} reaches both sides", n(shaped.node));
+    case NetworkShape::ring: return "the network is a ring: nodes reach only their neighbours";
     case NetworkShape::one_friend:
-      return fmt::format("{} sees only one other node", n(shaped.node));
+      return fmt::format("{} can reach only one other node", n(shaped.node));
   }
   return {};
 }
@@ -297,7 +302,7 @@ std::string of_blemish(const DiskBlemished& e) {
     case SectorFaultKind::bad_sector:
       return fmt::format("a sector of its disk cannot be read ({})", place);
     case SectorFaultKind::stale_read:
-      return fmt::format("a page of its disk reads as it was before its last write ({})", place);
+      return fmt::format("a page of its disk returns stale data ({})", place);
     case SectorFaultKind::misdirected_read:
       return fmt::format("reads of a page of its disk return another page ({})", place);
     case SectorFaultKind::misdirected_write:
@@ -307,7 +312,7 @@ std::string of_blemish(const DiskBlemished& e) {
 }
 
 std::string of_upgrade(const NodeUpgraded& e) {
-  if (e.version == 0) return "is killed; it will start in the version of this build";
+  if (e.version == 0) return "is killed; it will start with this build's version";
   const i64 away = e.version < 0 ? -e.version : e.version;
   return fmt::format("is killed; it will start {} {} {} this build", away,
                      away == 1 ? "version" : "versions", e.version < 0 ? "behind" : "ahead of");
@@ -315,7 +320,7 @@ std::string of_upgrade(const NodeUpgraded& e) {
 
 std::string of_refusal(const DiskOpFinished& op) {
   if (!op.refused) return {};
-  return fmt::format("its disk refuses to {}: {}", name_of(op.action),
+  return fmt::format("its disk fails to {}: {}", name_of(op.action),
                      op.error == bitcask::DiskError::no_space ? "no space" : "I/O error");
 }
 
@@ -332,11 +337,11 @@ std::string phrase(const Happening& happening) {
       Overloaded{
           [](const NodeCrashed& e) {
             return e.kind == CrashKind::process
-                       ? "crashes: the process is gone, the page cache stays"
+                       ? "crashes: the process is killed, the page cache survives"
                        : "loses power: unsynced data may be lost";
           },
           [](const NodePaused&) { return "is paused"; },
-          [](const NodeResumed&) { return "goes on"; },
+          [](const NodeResumed&) { return "resumes"; },
           [](const LinksChanged& e) { return of_links(e); },
           [](const ClusterSplit& e) { return of_split(e); },
           [](const ClientsCut& e) {
@@ -345,7 +350,8 @@ std::string phrase(const Happening& happening) {
           [](const PowerCut&) { return "all machines lose power"; },
           [](const StreamReset& e) {
             if (e.second.nobody()) return fmt::format("a client of {} is disconnected", n(e.first));
-            return fmt::format("the stream between {} and {} breaks", n(e.first), n(e.second));
+            return fmt::format("the connection between {} and {} is reset", n(e.first),
+                               n(e.second));
           },
           [](const DiskOpFinished& e) { return of_refusal(e); },
           [](const ReadFinished& e) { return e.failed ? "its disk fails to read" : ""; },
@@ -367,21 +373,21 @@ std::string phrase(const Happening& happening) {
           [](const ClusterShaped& e) { return of_shape(e); },
           [](const KindLost& e) { return of_kind_loss(e); },
           [](const Swizzled& e) {
-            return fmt::format("all links of {} are {}: part of a swizzle", n(e.node),
-                               e.over     ? "joined"
+            return fmt::format("all links of {} are {} (rolling partition)", n(e.node),
+                               e.over     ? "restored"
                                : e.jammed ? "jammed"
                                           : "cut");
           },
           [](const DriftChanged& e) {
-            return fmt::format("its clock runs {} millionths {} from now on",
-                               e.ppm < 0 ? -e.ppm : e.ppm, e.ppm < 0 ? "slow" : "fast");
+            return fmt::format("its clock runs {} ppm {} from now on", e.ppm < 0 ? -e.ppm : e.ppm,
+                               e.ppm < 0 ? "slow" : "fast");
           },
           [](const DiskBlemished& e) { return of_blemish(e); },
           [](const FileLost& e) {
-            return fmt::format("loses power, and a file is gone: {}", bitcask::file_name(e.file));
+            return fmt::format("loses power, and a file is lost: {}", bitcask::file_name(e.file));
           },
           [](const RangeDamaged& e) { return "loses power, and " + describe_range(e); },
-          [](const NodeWiped&) { return "is killed, and its directory is emptied"; },
+          [](const NodeWiped&) { return "is killed, and its data directory is wiped"; },
           [](const NodeTampered& e) { return of_tampering(e); },
           [](const NodeLeftOut& e) { return std::string{phrase_of(e.fault)}; },
           [](const NodeUpgraded& e) { return of_upgrade(e); },

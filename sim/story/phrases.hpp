@@ -1,4 +1,4 @@
-// One sentence for each event, without its subject: "votes for n2 in term 3".
+// The story's wording for each event. Phrases omit the subject, as in "votes for n2 in term 3".
 #pragma once
 
 #include <span>
@@ -11,26 +11,26 @@
 
 namespace snowflk::sim::story {
 
-/// "n2".
+/// Formats a node id: "n2".
 std::string n(NodeId node);
-/// "1.250000".
+/// Formats a time as seconds: "1.250000".
 std::string seconds_text(i64 nanoseconds);
 
-/// What happened to a node or to the world; empty: not worth a line.
+/// Describes a simulator event, such as a fault. Returns "" if the story omits it.
 std::string phrase(const Happening& happening);
 
-/// What a node did; empty: not worth a line. `step` has all events of the same step, because one of
-/// them may say more than another. `actor` is the node after the step.
+/// Describes an event that a node emitted. Returns "" if the story omits it. `step` holds all
+/// events of the same step, so that redundant ones can be omitted. `actor` is the node after the
+/// step.
 std::string phrase(const node::Event& event, const Actor& actor, std::span<const node::Event> step);
 
 /// A client's command, "SET x 1"; long values are shortened.
 std::string phrase_command(const History& history, const Operation& operation);
-/// Text of a scenario for a terminal: in lines of at most 100 columns, each with its end, and
-/// without a control byte.
+/// Makes `text` printable and wraps it at 100 columns. Every line ends with a newline.
 std::string wrapped(std::string_view text);
-/// "OK", "\"1\"", "nil", as redis-cli prints it.
+/// Formats a RESP reply like redis-cli: "OK", "\"1\"", "nil".
 std::string phrase_reply(std::string_view resp);
-/// The error with which a node refuses a request; empty if `reply` is no refusal.
+/// Returns the error message if `reply` rejects the request, else "".
 std::string phrase_refusal(const node::Reply& reply);
 
 }  // namespace snowflk::sim::story

@@ -12,7 +12,7 @@
 namespace snowflk::sim::story {
 namespace {
 
-/// Whether an event of the step already tells that the message was refused.
+/// Returns true if `event` already reports that the message was rejected.
 bool is_rejected(const node::Event& event) {
   return event_if<raft::MessageRefused>(event) != nullptr ||
          event_if<node::FrameRejected>(event) != nullptr;
@@ -22,20 +22,21 @@ std::string hears(const raft::Raft& raft) {
   if (raft.role() == raft::Role::leader) {
     return fmt::format("it leads term {}", raft.hard_state().current_term.value);
   }
-  return fmt::format("it hears its leader, {}", n(raft.leader()));
+  return fmt::format("it recently heard from its leader, {}", n(raft.leader()));
 }
 
 std::string is_past(const raft::Raft& raft) {
   return fmt::format("it is in term {} already", raft.hard_state().current_term.value);
 }
 
-constexpr std::string_view kNewer = "its own log is newer";
+constexpr std::string_view kNewer = "its own log is more up to date";
 
 // "If votedFor is null or candidateId, and candidate's log is at least as up-to-date as receiver's
-// log, grant vote". Thesis §4.2.3 adds: unless the receiver hears a leader.
+// log, grant vote". Thesis §4.2.3 adds: unless the receiver has recently heard from a leader.
 std::string why_no_vote(NodeId from, const raft::RequestVote& m, const raft::Raft& raft) {
   const raft::HardState& state = raft.hard_state();
-  if (m.term > state.current_term) return hears(raft);  // else it would be in that term now
+  // Only leader stickiness keeps a node from adopting a higher term.
+  if (m.term > state.current_term) return hears(raft);
   if (m.term < state.current_term) return is_past(raft);
   if (state.voted_for == from) return {};  // granted, now or before
   if (state.voted_for == raft.options().self) return "it voted for itself";
@@ -46,13 +47,13 @@ std::string why_no_vote(NodeId from, const raft::RequestVote& m, const raft::Raf
 std::string on(NodeId from, const raft::RequestVote& m, const raft::Raft& raft, Told told) {
   const std::string why = why_no_vote(from, m, raft);
   if (why.empty()) return {};
-  // If the vote went to another node, the story has told that.
+  // A vote for another node already has its own line in the story.
   const bool free = raft.hard_state().voted_for.nobody();
   if (told != Told::all && !(free && m.term == raft.hard_state().current_term)) return {};
   return fmt::format("refuses its vote to {} in term {}: {}", n(from), m.term.value, why);
 }
 
-/// Whether the step answers `to` that it would not vote for it.
+/// Returns true if the step sends a pre-vote rejection to `to`.
 bool sends_no(const node::Effects& effects, NodeId to) {
   return std::ranges::any_of(effects.sends, [&](const node::Send& send) {
     if (send.to != to) return false;
@@ -64,7 +65,7 @@ bool sends_no(const node::Effects& effects, NodeId to) {
 
 std::string on(NodeId from, const raft::PreVote& m, const raft::Raft& raft,
                const node::Effects& effects) {
-  // A refusal that waits for the disk is not told.
+  // A rejection that is held back until a disk sync is not reported.
   if (!sends_no(effects, from)) return {};
   std::string why{kNewer};
   if (m.term <= raft.hard_state().current_term) {
@@ -72,7 +73,7 @@ std::string on(NodeId from, const raft::PreVote& m, const raft::Raft& raft,
   } else if (raft.log().up_to_date(m.last_log_term, m.last_log_index)) {
     why = hears(raft);
   }
-  return fmt::format("would not vote for {}: {}", n(from), why);
+  return fmt::format("rejects the pre-vote of {}: {}", n(from), why);
 }
 
 }  // namespace
@@ -128,8 +129,8 @@ std::string Refusals::on_append(NodeId from, const raft::AppendEntries& m, const
                      prev.value, log.last_index().value);
 }
 
-// "If AppendEntries fails because of log inconsistency: decrement nextIndex and retry". A refusal
-// that is too late to matter leaves nextIndex where it is.
+// "If AppendEntries fails because of log inconsistency: decrement nextIndex and retry". A stale
+// rejection leaves nextIndex unchanged.
 std::string Refusals::on_reply(NodeId from, const raft::AppendEntriesReply& m,
                                const raft::Raft& raft) {
   if (raft.role() != raft::Role::leader || m.success) return {};
@@ -141,7 +142,7 @@ std::string Refusals::on_reply(NodeId from, const raft::AppendEntriesReply& m,
   const Try now{.term = term, .from = next};
   if (before == now) return {};
   before = now;
-  return fmt::format("goes back to entry {} for {}", next.value, n(from));
+  return fmt::format("lowers nextIndex to {} for {}", next.value, n(from));
 }
 
 }  // namespace snowflk::sim::story

@@ -1,7 +1,8 @@
-// What a node refuses although no event says so: votes, pre-votes, AppendEntries.
+// Describes rejected RequestVote, PreVote and AppendEntries messages, for which the core emits no
+// event.
 //
-// It is read from the message that came and from the node as it is after the step. Raft's state
-// after a refusal shows why: a refused message leaves log and vote as they were.
+// The reason is inferred from the message and the node's state after the step. This works because a
+// rejected message leaves the log and the vote unchanged.
 #pragma once
 
 #include <array>
@@ -14,16 +15,17 @@
 
 namespace snowflk::sim::story {
 
-/// Which refusals a story has room for.
+/// Which rejections to report.
 enum class Told : u8 {
   all,
-  decisive,  // only those that the log decides: of votes, and of entries that conflict
+  decisive,  // only votes denied for an outdated log, and conflicting entries
 };
 
 class Refusals {
  public:
-  /// What `node` refuses in this step, or what a leader does about a refusal; empty: nothing.
-  /// `node` is as it is after the step. REQUIRES: called for every step of a run, in order.
+  /// Describes what the node rejected in this step, or how a leader reacts to a rejection; "" if
+  /// neither. `actor` is the node after the step. REQUIRES: called for every step of a run, in
+  /// order.
   std::string phrase(const StepRecord& record, const Actor& actor, Told told);
 
  private:
@@ -42,9 +44,10 @@ class Refusals {
                         Told told);
   std::string on_reply(NodeId from, const raft::AppendEntriesReply& m, const raft::Raft& raft);
 
-  // By leader and follower: the entry from which the leader last tried, so that it is told once.
+  // Indexed by leader and follower: the last nextIndex reported, so each retry is printed once.
   std::array<std::array<Try, kNodesMax + 1>, kNodesMax + 1> tries_{};
-  // By follower: the entry that it lacked. It also refuses what the leader sent beyond that.
+  // Indexed by follower: the entry last reported missing. Rejections of later pipelined entries are
+  // not reported again.
   std::array<Gap, kNodesMax + 1> gaps_{};
 };
 

@@ -25,18 +25,21 @@ bool begins_term(const node::Event& event) {
   return event_if<raft::BecameLeader>(event) != nullptr;
 }
 
-/// Events of the store come first, because they can be causes: rot comes before the refusal.
+/// Storage events are printed first because they can cause the others: a node finds corruption, and
+/// then stops serving.
 bool stands_first(const node::Event& event) {
   return std::holds_alternative<bitcask::Event>(event);
 }
 
-/// Other events may follow from it, so it is told when it happens, even if it repeats.
+/// Returns true for faults that explain later events. They are printed immediately, even when
+/// repeated.
 bool is_a_cause(const Happening& what) {
   return std::holds_alternative<NodeCrashed>(what) || std::holds_alternative<NodePaused>(what) ||
          std::holds_alternative<NodeResumed>(what);
 }
 
-/// "gets request_vote from n2: term 3", if the step took a message that the node describes itself.
+/// Describes a received message of a user's system, such as "gets request_vote from n2: term 3".
+/// Returns "" for other steps.
 std::string message_in_step(const StepRecord& record, const Actor& actor) {
   const auto* frame = std::get_if<FrameDelivered>(&record.what);
   if (frame == nullptr || !record.stepped) return {};
@@ -64,13 +67,14 @@ void Story::observe(const StepRecord& record, const Actor& actor, const History&
     const bool better = std::holds_alternative<NodeResumed>(record.what);
     const auto own = actor.node.nobody() ? std::nullopt : actor.source->describe_fault(record.what);
     std::string text = own ? *own : phrase(record.what);
-    if (record.aimed && !text.empty()) text += " (aimed)";
+    if (record.aimed && !text.empty()) text += " (targeted)";
     add(told, std::move(text), better ? Tone::plain : Tone::fault);
   }
   if (actor.node.nobody()) return tell(record.at, actor, told);
   const StepNotes notes = actor.source->notes(record);
   observe_events(record, actor, notes, told);
-  // Two steps without events may read alike and still differ, so a full story folds none.
+  // In a system that emits no events, different steps can have the same text. So repeats are not
+  // collapsed when every message is requested.
   tell(record.at, actor, told,
        is_a_cause(record.what) || (notes.is_notable.has_value() && every_message_));
 }
@@ -122,7 +126,7 @@ void Story::observe_event(const StepRecord& record, const Actor& actor, const no
   add(told, phrase(event, actor, record.effects->events), tone);
 }
 
-/// In a run of many operations: counts an event that gets no line of its own.
+/// Adds the event to a summary if the style calls for that. Returns true if it did.
 bool Story::gather(const StepRecord& record) {
   if (style_.every_operation) return false;
   const auto* read = std::get_if<ReadFinished>(&record.what);
@@ -145,7 +149,7 @@ void Story::observe_operation(const StepRecord& record, const History& history) 
   if (const auto* invoked = std::get_if<Invoked>(&record.what)) {
     const std::string command = phrase_command(history, history.operation(invoked->operation));
     tell(record.at, Actor{},
-         {{.text = fmt::format("client {} asks {}", invoked->client, command)}});
+         {{.text = fmt::format("client {} sends {}", invoked->client, command)}});
   } else if (const auto* returned = std::get_if<Returned>(&record.what)) {
     tell(record.at, Actor{}, {{.text = answers_.phrase(*returned, history)}});
   }
@@ -211,7 +215,7 @@ void Story::tell_kept_back(VirtualTime now, bool all, std::vector<Repeats> repea
   for (; next != repeats.end(); ++next) print_repeats(*next);
 }
 
-/// Other lines may have been printed since the last repeat: then the line says its time.
+/// Prints a repeat count, with the time of the last repeat if later lines were already printed.
 void Story::print_repeats(const Repeats& repeats) {
   const bool once = repeats.times == 1;
   std::string count = once ? "once" : fmt::format("{} times", repeats.times);
@@ -224,7 +228,7 @@ void Story::print_repeats(const Repeats& repeats) {
 }
 
 void Story::print(VirtualTime at, const Actor& actor, const Sentence& sentence) {
-  SNOWFLK_ASSERT(at >= printed_);  // Readers take the lines to be in the order of time.
+  SNOWFLK_ASSERT(at >= printed_);  // Lines must be in time order.
   printed_ = at;
   std::string node;
   std::string role;
@@ -243,44 +247,49 @@ void Story::print(VirtualTime at, const Actor& actor, const Sentence& sentence) 
 std::string_view legend() {
   return R"(The columns of a story:
   seconds       virtual time since the run began; no real clock is read
-  node          to whom it happened; empty: a client, the network or all
-  role          what the node is after the event
+  node          where the event happened; empty for clients, the network or the whole cluster
+  role          the node's role after the event
   term          its current term after the event (Raft, section 5.1)
 Roles:
-  follower      answers leaders and candidates
-  pre-candidate asks whether it could win, before it raises its term (thesis, section 9.6)
-  candidate     has voted for itself and asks for votes (section 5.2)
-  leader        takes commands and replicates them (section 5.3)
-  booting       reads its directory
-  refusing      found its log damaged: neither votes nor serves
+  follower      responds to leaders and candidates
+  pre-candidate runs a pre-vote before it increments its term (thesis, section 9.6)
+  candidate     has voted for itself and requests votes (section 5.2)
+  leader        accepts commands and replicates them (section 5.3)
+  learner       replicates the log, but does not vote
+  booting       is recovering from its data directory
+  waiting       has a new data directory, which the cluster has not admitted yet
+  refusing      found corrupt data or a diverged state: neither votes nor serves
+  removed       is no longer a member
   paused, down  is not running
-  up            a node of a user's store that shows no label
+  up            a running node of a user's store that sets no label
 Lines:
-  --            the script, or a note of the scenario
+  --            a script step, or a note from the scenario
   log 1 1 4 | commit 2
-                the terms of all entries from index 1 on, and the commit index; 1x200: 200 in a row
+                the term of each log entry, and the commit index; 1x200: 200 entries of term 1
   is up: start 2
                 the node has started for the second time on this disk
-  appends       takes entries into its log; they are not durable yet, and not committed
+  appends       adds entries to its log; they are not yet durable or committed
   no-op         the empty entry with which a leader begins its term (section 8)
-  commits       a leader finds entries on a majority: they are committed (section 5.4.2)
+  commits       the leader has replicated the entries on a majority (section 5.4.2)
   its commit index
                 a follower learns from the leader how far the log is committed
-  client 1 asks, gets
-                a client's command, and the answer; a command that failed had no effect
+  client 1 sends, gets
+                a client's command and its reply; a command that failed had no effect
   hold, deliver, drop, duplicate, release
-                the script keeps single messages back, and lets them go
-  refuses its vote, would not vote
-                answers a candidate, or a pre-candidate, with no (sections 5.2, 5.4.1)
+                the script controls the delivery of individual messages
+  cut, jammed   a cut link drops messages; a jammed link delays them until it is restored
+  (targeted)    the fault was triggered by an event in the cluster, not at a random time
+  refuses its vote, rejects the pre-vote
+                denies a RequestVote or a PreVote (sections 5.2, 5.4.1)
   lacks entry 4, its entry 4 has term 2, not 3
                 AppendEntries fails its consistency check: the logs differ there (section 5.3)
-  goes back to entry 5 for n3
-                a leader moves its nextIndex for n3 back, after such a refusal
-  clients: 9 asked, 8 answered, 1 refused
-                in a run of many operations: what clients did since the last such line
+  lowers nextIndex to 5 for n3
+                the leader retries from an earlier entry after a failed consistency check
+  clients: 9 sent, 8 answered, 1 refused
+                in a run with many operations: client requests since the previous summary
   (3 times more: ...)
-                the same happened 3 more times; the line has the time of the last one, unless
-                "until 1.2" gives it
+                the step was repeated 3 times; the last repeat was at the line's time, or at
+                the time given as "until 1.2"
 )";
 }
 

@@ -1,9 +1,11 @@
-// The story of one run, for people: a line for each event worth reading, in the paper's words.
+// A story is a human-readable log of one run: one line per significant event, in the Raft paper's
+// terms. This class selects the events and formats the lines.
 //
-// Decides what is worth a line, and how lines look. In a run of few operations every entry, commit,
-// refusal and answer has a line. In other runs most of them are counted together (gathered.hpp), so
-// that other lines stand out. What a node repeats is told once and then counted.
-// Lines are in the order of time.
+// In a run with few operations, every entry, commit, rejection and reply gets a line. In other runs
+// most of these are aggregated (gathered.hpp), so that faults and elections stand out. A step that
+// a node repeats is printed once and then counted.
+//
+// Invariant: lines are printed in time order, including deferred summaries.
 #pragma once
 
 #include <array>
@@ -23,7 +25,7 @@ namespace snowflk::sim::story {
 
 struct Style {
   bool colour = false;
-  bool every_operation = true;  // a line for each operation and entry; else they are counted
+  bool every_operation = true;  // print each operation and entry, instead of summaries
 };
 
 enum class Tone : u8 { plain, fault, success };
@@ -32,15 +34,15 @@ struct Sentence {
   std::string text;
   Tone tone = Tone::plain;
 };
-/// The sentences of one step, in order.
+/// The lines that describe one step, in order.
 using Sentences = std::vector<Sentence>;
 
 /// The last step that was printed for a node, and its repetitions since then.
 struct Repeats {
   u64 times = 0;
   VirtualTime last;
-  Actor actor;       // at the last repetition
-  std::string text;  // all sentences of the step
+  Actor actor;       // the node's state at the last repetition
+  std::string text;  // all lines of the step, joined
 };
 
 class Story {
@@ -48,15 +50,15 @@ class Story {
   /// Lines are appended to `out`, which the caller may empty at any time between two calls.
   Story(const Style& style, std::string& out) : style_(style), out_(&out) {}
 
-  /// The titles of the columns.
+  /// Prints the column headings.
   void head();
   /// REQUIRES: `actor` is record.node, as it is after the event.
   void observe(const StepRecord& record, const Actor& actor, const History& history);
-  /// A line of the script: what it does now.
+  /// Prints a line that describes the current script step.
   void say(VirtualTime at, std::string_view text);
-  /// Writes what is still gathered.
+  /// Flushes pending summaries and repeat counts.
   void finish();
-  /// Whether a message to a user's Raft is told even if it changes nothing.
+  /// Sets whether to print messages to a user's Raft even when they change nothing.
   void set_every_message(bool told) { every_message_ = told; }
 
  private:
@@ -68,9 +70,10 @@ class Story {
   void observe_operation(const StepRecord& record, const History& history);
   bool gather(const StepRecord& record);
 
-  /// Tells what a step did to `actor`. With `at_once` it is printed even if it repeats.
+  /// Prints the lines of one step. A repeat of the node's previous step is only counted, unless
+  /// `at_once` is set.
   void tell(VirtualTime at, const Actor& actor, const Sentences& told, bool at_once = false);
-  /// Prints what was gathered and these repeats, in the order of time.
+  /// Prints the summaries that are due, merged with `repeats` in time order.
   void tell_kept_back(VirtualTime now, bool all, std::vector<Repeats> repeats);
   void print_repeats(const Repeats& repeats);
   void print(VirtualTime at, const Actor& actor, const Sentence& sentence);
@@ -86,7 +89,7 @@ class Story {
   std::array<Repeats, kNodesMax + 1> repeats_;  // by node id
 };
 
-/// What each column and word means.
+/// Returns help text that explains the story's columns and phrases.
 std::string_view legend();
 
 }  // namespace snowflk::sim::story

@@ -15,13 +15,13 @@ std::string disk_faults_of(const Host& host) {
   };
   const DiskCounters& counters = host.disk.counters();
   add(host.disk_full, "full");
-  add(host.lasting == LastingFault::disk_stalled, "stalled for good");
-  add(counters.blemishes != 0, fmt::format("{} blemished", counters.blemishes));
+  add(host.lasting == LastingFault::disk_stalled, "permanently stalled");
+  add(counters.blemishes != 0, fmt::format("{} sector faults", counters.blemishes));
   add(counters.lost_files != 0, fmt::format("{} files lost", counters.lost_files));
   add(counters.damaged_ranges != 0, fmt::format("{} ranges damaged", counters.damaged_ranges));
-  add(counters.rotted != 0, fmt::format("{} bits rotted", counters.rotted));
+  add(counters.rotted != 0, fmt::format("{} bits flipped", counters.rotted));
   add(counters.wipes != 0, fmt::format("wiped {} times", counters.wipes));
-  add(counters.lies != 0, fmt::format("{} syncs that lied", counters.lies));
+  add(counters.lies != 0, fmt::format("{} syncs ignored", counters.lies));
   return fmt::format("{}", fmt::join(faults, ", "));
 }
 
@@ -81,8 +81,7 @@ std::string message_text(const Message& message) {
                      message.to.value, message.damaged ? ", damaged" : "");
 }
 
-/// Describes an event of the schedule that is a message, a request, a reply or a start. Empty for
-/// all other events.
+/// Describes a scheduled message, request, reply or node start. Returns "" for other events.
 std::string text_of(const World& world, const Pending& pending) {
   if (pending.kind == EventKind::boot) return fmt::format("start of n{}", pending.node);
   if (pending.kind == EventKind::datagram) {

@@ -1,5 +1,5 @@
-// What a world looks like at one moment: nodes, links, messages under way, disks, clocks, clients.
-// Gathered once, then printed as text or as JSON.
+// A summary of a world at one point in time: nodes, links, in-flight messages, disks, clocks and
+// clients. It is collected once and then printed as text or JSON.
 #pragma once
 
 #include <string>
@@ -13,9 +13,9 @@ namespace snowflk::sim::timeline {
 struct NodeScene {
   static constexpr std::string_view kName = "node";
   NodeId node;
-  std::string_view standing;  // "leader", "down"
+  std::string_view standing;  // role or state, such as "leader" or "down"
   u32 starts = 0;
-  i64 version = 0;  // minor versions of the wire format ahead of ours
+  i64 version = 0;  // protocol version, relative to the world's default
   Term term;
   NodeId vote;
   NodeId leader;  // the leader that this node knows
@@ -25,22 +25,22 @@ struct NodeScene {
   LogIndex commit;
   LogIndex applied;
   LogIndex durable;
-  std::string_view refuses;  // why it refuses to work; empty: it works
-  LogIndex snapshot;         // its last entry; 0: there is none
-  std::string chores;        // "snapshot, merge"; empty: none is under way
-  std::string members;       // its configuration; empty: it is that of the founders
-  // Its clock.
+  std::string_view refuses;  // why the node refuses to serve; empty if it serves
+  LogIndex snapshot;         // last index covered; 0 if there is no snapshot
+  std::string chores;        // running background tasks, such as "snapshot, merge"
+  std::string members;       // membership; empty if it is still the initial one
+  // Clock state.
   Instant clock;
   Instant deadline;
   i64 drift_ppm = 0;
-  Duration wall_offset;  // from the true time, in whole milliseconds
-  // Its disk.
+  Duration wall_offset;  // wall clock error, truncated to milliseconds
+  // Disk state.
   u64 files = 0;
   u64 disk_bytes = 0;
-  u64 waiting_log = 0;         // unfinished operations of the log lane
-  u64 waiting_background = 0;  // and of the background lane
-  std::string disk_faults;     // "full, 2 blemished"; empty: none
-  // In JSON, the clock and the disk follow these fields.
+  u64 waiting_log = 0;         // operations pending in the disk's log queue
+  u64 waiting_background = 0;  // operations pending in the disk's background queue
+  std::string disk_faults;     // such as "full, 2 sector faults"; empty if none
+  // append_json() writes the clock and disk fields after these.
   SNOWFLK_FIELDS(NodeScene, node, standing, term, vote, leader, log_first, log_last, last_term,
                  commit, applied, durable, refuses, snapshot, chores, members, starts, version);
 };
@@ -56,7 +56,7 @@ struct LinkScene {
 
 /// A message, a request or a reply that has not arrived.
 struct UnderWay {
-  VirtualTime due;   // kEndOfTime: a script or a jam holds it
+  VirtualTime due;   // arrival time; kEndOfTime if the script holds it
   std::string what;  // "append_entries n1 -> n2"
   EventId cause;
 };
@@ -64,7 +64,7 @@ struct UnderWay {
 struct ClientScene {
   static constexpr std::string_view kName = "client";
   u64 client = 0;
-  std::string asks;  // "SET k1 v7"
+  std::string asks;  // the pending command, such as "SET k1 v7"
   Instant since;
   SNOWFLK_FIELDS(ClientScene, client, asks, since);
 };
@@ -74,15 +74,15 @@ struct Scene {
   VirtualTime at;
   bool healed = false;
   std::vector<NodeScene> nodes;
-  std::vector<LinkScene> links;  // those that are not open
+  std::vector<LinkScene> links;  // only links that are not open
   std::vector<UnderWay> under_way;
-  std::vector<ClientScene> clients;  // those that wait for an answer
-  u64 answered = 0;                  // requests so far
+  std::vector<ClientScene> clients;  // only clients that are waiting for a reply
+  u64 answered = 0;                  // requests answered so far
   Digest digest;
   Digest state;
 };
 
-/// Borrows from `world`.
+/// The result points into `world`.
 Scene scene_of(const World& world);
 
 std::string print(const Scene& scene);

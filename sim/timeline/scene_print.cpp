@@ -1,4 +1,4 @@
-// A scene as text for people, and as JSON.
+// Formats a `Scene` as text or JSON.
 #include <ranges>
 
 #include <fmt/format.h>
@@ -44,18 +44,19 @@ void append_nodes(std::string& out, const Scene& scene) {
       out += fmt::format("       snapshot up to entry {}\n", node.snapshot.value);
     }
     if (!node.members.empty()) out += fmt::format("       members: {}\n", node.members);
-    if (!node.chores.empty()) out += fmt::format("       under way: {}\n", node.chores);
+    if (!node.chores.empty()) out += fmt::format("       background tasks: {}\n", node.chores);
   }
 }
 
 void append_disks_and_clocks(std::string& out, const Scene& scene) {
   bool headed = false;
   for (const NodeScene& node : scene.nodes) {
-    if (node.files == 0) continue;  // It has not started yet, or a journal tells of another one.
+    // Skip nodes that have not started, or that the replayed journal does not cover.
+    if (node.files == 0) continue;
     if (!headed) out += "disks and clocks\n";
     headed = true;
     out += fmt::format(
-        "  {:<4} start {}, {} files, {} KiB, {} log and {} background operations wait{}{}; "
+        "  {:<4} start {}, {} files, {} KiB, {} log and {} background operations pending{}{}; "
         "wakes {}, drift {:+} ppm, wall clock offset {}\n",
         name_of(node.node), node.starts, node.files, node.disk_bytes / 1024, node.waiting_log,
         node.waiting_background, node.disk_faults.empty() ? "" : "; ", node.disk_faults,
@@ -68,7 +69,7 @@ void append_omitted(std::string& out, std::size_t count, std::size_t shown_max) 
 }
 
 void append_under_way(std::string& out, const Scene& scene) {
-  out += fmt::format("under way: {}\n", scene.under_way.size());
+  out += fmt::format("in flight: {}\n", scene.under_way.size());
   for (const UnderWay& what : scene.under_way | std::views::take(kUnderWayShownMax)) {
     const std::string due = what.due == kEndOfTime ? "held" : seconds_text(what.due.value);
     out += fmt::format("  {:<14}{} (by event {})\n", due, what.what, what.cause.value);
@@ -77,8 +78,8 @@ void append_under_way(std::string& out, const Scene& scene) {
 }
 
 void append_clients(std::string& out, const Scene& scene) {
-  out +=
-      fmt::format("clients: {} wait, {} answered so far\n", scene.clients.size(), scene.answered);
+  out += fmt::format("clients: {} waiting, {} answered so far\n", scene.clients.size(),
+                     scene.answered);
   for (const ClientScene& client : scene.clients | std::views::take(kClientsShownMax)) {
     out += fmt::format("  client {} since {}: {}\n", client.client,
                        seconds_text(client.since.value), client.asks);

@@ -11,12 +11,12 @@ namespace {
 
 std::unexpected<std::string> differs_at(u64 event) {
   return std::unexpected(
-      fmt::format("event {} differs when it is repeated: the run is not deterministic "
+      fmt::format("event {} differs on replay: the run is not deterministic "
                   "(snowflk sim bisect names the field that differs)",
                   event));
 }
 
-/// Ends a run after one event, and keeps that moment.
+/// Stops a run after the given event and keeps the world at that point.
 class MomentTaker final : public scenario::Watcher {
  public:
   explicit MomentTaker(u64 event) : event_(event) {}
@@ -49,7 +49,7 @@ void Timeline::event(const World& world, const StepRecord& record) {
 }
 
 void Timeline::touched(const World& world) {
-  if (events() == 0) return;  // The moment after the first event has a copy of its own.
+  if (events() == 0) return;  // A copy is always taken after the first event.
   if (!world.copies_cheaply()) return;
   copies_.push_back(Copy{.event = events(), .by_hand = true, .world = world});
 }

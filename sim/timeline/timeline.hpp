@@ -1,11 +1,11 @@
-// Shows the world after any event of a run. The timeline keeps copies of the world. To show a
-// moment, it takes the nearest earlier copy and repeats the few events from there.
+// Time travel: reconstructs the world after any event of a run. The timeline keeps periodic copies
+// of the world as checkpoints, and replays from the nearest earlier one.
 //
-// A copy is cheap, because it shares all memory that neither side changes. Their number is bounded,
-// however long the run is. There is also a copy wherever a script changed the world by hand, so
-// that the world's own steps lead from each copy to the next.
+// Copies are cheap because they share unmodified memory, and the number of periodic ones is bounded
+// however long the run is. Another copy is taken whenever a script modifies the world directly, so
+// that World::step() alone leads from each copy to the next.
 //
-// If the world cannot fork, the timeline keeps no copies and repeats the run from its seed.
+// If the world cannot be copied cheaply, the timeline replays the run from its seed instead.
 #pragma once
 
 #include <expected>
@@ -24,12 +24,12 @@ struct Moment {
 
 class Timeline final : public scenario::Watcher {
  public:
-  /// The most copies that are made at regular intervals. Beyond that every second one is dropped.
+  /// The maximum number of periodic copies. Beyond it, every second one is dropped.
   static constexpr std::size_t kCopiesMax = 256;
   static constexpr u64 kEventsPerCopyMin = 512;
 
   Timeline() = default;
-  /// For a run whose world may be unable to fork. `scenario` must outlive it.
+  /// Also supports worlds that must be replayed from the seed. `scenario` must outlive this object.
   explicit Timeline(const scenario::Scenario& scenario) : scenario_(&scenario) {}
 
   void event(const World& world, const StepRecord& record) override;
@@ -40,8 +40,8 @@ class Timeline final : public scenario::Watcher {
   [[nodiscard]] std::size_t copies() const { return copies_.size(); }
   /// The last event at or before `at`; 0 if every event was later.
   [[nodiscard]] u64 event_at(VirtualTime at) const;
-  /// The moment after `event`. Fails, with a sentence, if the repeated events differ from those of
-  /// the run. REQUIRES: 1 <= event <= events().
+  /// Returns the world after `event`, or an error message if the replay diverges from the original
+  /// run. REQUIRES: 1 <= event <= events().
   [[nodiscard]] std::expected<Moment, std::string> at(u64 event) const;
 
  private:
@@ -55,10 +55,10 @@ class Timeline final : public scenario::Watcher {
 
   const scenario::Scenario* scenario_ = nullptr;
   std::vector<Copy> copies_;
-  std::size_t regular_copies_ = 0;  // how many of them are not `by_hand`
+  std::size_t regular_copies_ = 0;  // number of periodic copies in `copies_`
   u64 events_per_copy_ = kEventsPerCopyMin;
-  std::vector<Digest> digests_;     // after each event
-  std::vector<VirtualTime> times_;  // of each event
+  std::vector<Digest> digests_;     // the run's digest after each event
+  std::vector<VirtualTime> times_;  // the time of each event
   std::string first_line_;
 };
 

@@ -1,4 +1,4 @@
-// Reading trace files. Whatever bytes they hold, the answer is a value or a sentence.
+// Parses trace files. The input is untrusted: any bytes yield either a value or an error.
 #include <charconv>
 
 #include <fmt/format.h>
@@ -34,7 +34,7 @@ std::optional<u64> hex_of(const Json& object, const char* key) {
 }
 
 Json object_of(std::string_view line) {
-  // Deep nesting is harmless: the parser's stack lies on the heap.
+  // Deep nesting is safe, because the parser keeps its stack on the heap.
   Json parsed = Json::parse(line, nullptr, false);
   if (!parsed.is_object()) return Json{};
   return parsed;
@@ -58,11 +58,11 @@ std::string bytes_of(const std::string& text) {
 }
 
 std::expected<Identity, std::string> parse_header(std::string_view line, std::string_view wanted) {
-  if (line.empty()) return std::unexpected("the first line is empty: this is no trace");
+  if (line.empty()) return std::unexpected("the first line is empty: this is not a trace");
   const Json object = object_of(line);
-  if (object.is_null()) return std::unexpected("the first line is no JSON object");
+  if (object.is_null()) return std::unexpected("the first line is not a JSON object");
   const auto schema = text_of(object, "schema");
-  if (!schema) return std::unexpected("the first line names no \"schema\": this is no trace");
+  if (!schema) return std::unexpected("the first line has no \"schema\": this is not a trace");
   if (*schema != wanted) {
     return std::unexpected(fmt::format("the schema is \"{}\", this build reads \"{}\"",
                                        schema->substr(0, 40), wanted));

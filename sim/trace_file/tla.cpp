@@ -18,7 +18,7 @@ void begin_line(const StepView& view, JsonWriter& json) {
       .member("server", view.node.value);
 }
 
-// ---- Messages, in the words of the TLA+ -------------------------------------------------------
+// ---- Messages, with the field names of the TLA+ specification ----
 
 void members_of(const raft::RequestVote& m, Bytes, JsonWriter& json) {
   json.member("mtype", "RequestVoteRequest")
@@ -65,7 +65,7 @@ bool write_as(Bytes frame, JsonWriter& json) {
 /// Returns false if the specification has no such kind of message.
 bool write_message(Bytes frame, JsonWriter& json) {
   const auto kind = peek_kind(frame);
-  // A TransferVote has the fields of a RequestVote, and the specification knows no difference.
+  // A TransferVote has the fields of a RequestVote, and the specification treats it as one.
   if (vote_request_in(frame)) return write_as<raft::RequestVote>(frame, json);
   if (kind == wire::kKindOf<raft::RequestVoteReply>) {
     return write_as<raft::RequestVoteReply>(frame, json);
@@ -144,7 +144,7 @@ void TlaWriter::taken(const StepView& view, Action action, NodeId peer,
   *out_ += '\n';
 }
 
-/// Writes how the log has changed: how many of its first entries stay, and the terms that follow.
+/// Writes the log as a delta: the length of the unchanged prefix, and the terms that follow it.
 void TlaWriter::write_log(const spec::Server& server, JsonWriter& json) {
   std::vector<Term>& log = logs_[server.self().value - 1];
   std::size_t kept = 0;

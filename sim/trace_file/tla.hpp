@@ -1,7 +1,7 @@
-// A run as actions of Raft's specification, one JSON object a line, to be checked with TLC.
-// docs/test/TRACES.md describes the lines.
+// Exports a run as actions of Raft's TLA+ specification, one JSON object per line, for trace
+// validation with TLC. docs/test/TRACES.md describes the format.
 //
-// Owns the form of the lines. sim/check/raft/refinement.hpp decides which actions a step was.
+// This class only formats the lines. sim/check/raft/refinement.hpp maps each step to its actions.
 #pragma once
 
 #include <string>
@@ -17,12 +17,12 @@ inline constexpr std::string_view kTlaSchema = "snowflk.tla/1";
 
 class TlaWriter final : public ActionListener {
  public:
-  /// Appends to `out`, which it borrows. The first line says which run it is.
+  /// Writes a header line that identifies the run. `out` must outlive the writer.
   TlaWriter(std::string& out, const Identity& identity, u32 servers);
 
-  /// Appends the lines of a step: its actions, then the messages that it sends. The trace ends
-  /// with the first step that the specification does not allow. `cause`: the event that led to the
-  /// step; if it took in a message, the event that sent it.
+  /// Appends the lines for one step: its actions, then the messages that it sends. The trace ends
+  /// at the first step that the specification does not allow. `cause` is the event that triggered
+  /// the step; for a delivery, the event that sent the message.
   void observe(const StepView& view, u64 cause);
 
   void taken(const StepView& view, spec::Action action, NodeId peer,
@@ -35,7 +35,7 @@ class TlaWriter final : public ActionListener {
   std::string* out_;
   u32 servers_;
   Refinement refinement_;
-  u64 cause_ = 0;                        // of the step that is being written
+  u64 cause_ = 0;                        // cause of the step being written
   std::vector<std::vector<Term>> logs_;  // each server's log, as the lines so far describe it
   bool ended_ = false;
 };

@@ -1,9 +1,9 @@
-// How the lines are written. Keys are short, because a trace has millions of them:
+// Writes trace lines. The JSON keys are short, because a trace has millions of them:
 //
 //   i id  c id of the cause  t virtual nanoseconds  n node  k kind  e events of the node
 //   s messages that were sent  x disk operations that were issued  d digest of the run so far
 //
-// A whole event also has its other effects, and hashes of bytes: b the input's bytes
+// A full event also has its other effects and content hashes:  b hash of the input
 //   r replies  q reads of the disk  g connections that were closed  h halt  w deadline
 #include <fmt/format.h>
 
@@ -18,7 +18,7 @@ namespace {
 
 using trace::JsonWriter;
 
-/// What the line calls a frame that cannot be decoded.
+/// The message type to record for a frame that cannot be decoded.
 std::string_view name_of_unread(wire::FrameFault fault) {
   if (fault == wire::FrameFault::kind) return "unknown";
   return fault == wire::FrameFault::version ? "of_another_version" : "damaged";
@@ -30,7 +30,8 @@ void write_message(JsonWriter& json, Bytes frame) {
     return;
   }
   const u16 minor = wire::frame_minor(frame).value_or(wire::kFrameMinor);
-  wire::FrameHeader header;  // The frames of a journal are those of a real cluster.
+  // Take the cluster id from the frame: a journal's frames come from a real cluster.
+  wire::FrameHeader header;
   trace::Reader{frame}.read(header);
   const auto decoded = wire::decode(header.cluster, frame, minor);
   if (!decoded) {
@@ -96,7 +97,7 @@ void write_disk(JsonWriter& json, const StepRecord& record, Extent extent) {
   json.end_array();
 }
 
-// What a brief line leaves out, although the digest covers it.
+// Writes the fields that the digest covers but a brief line omits.
 void write_rest(JsonWriter& json, const StepRecord& record) {
   if (!record.bytes.empty()) json.member("b", hash_of(record.bytes));
   if (!record.stepped) return;
@@ -113,7 +114,7 @@ void write_rest(JsonWriter& json, const StepRecord& record) {
   for (const bitcask::DiskRead& read : effects.reads) {
     json.begin_object().members(read).end_object();
   }
-  json.end_array().key("g").begin_array();  // It is always empty, but is part of the form.
+  json.end_array().key("g").begin_array();  // Always empty; kept for format compatibility.
   json.end_array().key("h").begin_array();
   for (const node::Halt& halt : effects.halt) {
     json.begin_object().member("kind", name_of(halt.kind)).end_object();

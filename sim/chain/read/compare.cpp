@@ -12,7 +12,7 @@
 namespace snowflk::sim::chain {
 namespace {
 
-using Json = nlohmann::ordered_json;  // in order, to find the first difference in a line
+using Json = nlohmann::ordered_json;  // keeps key order, to find a line's first difference
 
 std::vector<std::string_view> lines_of(std::string_view text) {
   std::vector<std::string_view> lines;
@@ -24,7 +24,7 @@ std::vector<std::string_view> lines_of(std::string_view text) {
   return lines;
 }
 
-/// What a short key of a line stands for. All other keys are words already.
+/// Expands a one-letter JSON key to a readable name. Other keys are returned unchanged.
 std::string_view meaning_of(std::string_view key) {
   constexpr std::pair<std::string_view, std::string_view> kMeanings[] = {
       {"c", "cause"},
@@ -61,7 +61,7 @@ std::string element_name(const Json& element, std::size_t place) {
   return fmt::format("[{}]", place);
 }
 
-/// Two unequal values with the same name. Such steps lead down to the field that differs.
+/// A member or array element whose value differs between two JSON documents.
 struct Step {
   std::string name;
   const Json* a = nullptr;  // null: this side has no such value
@@ -90,7 +90,7 @@ std::optional<Step> first_unequal_element(const Json& a, const Json& b) {
   return std::nullopt;
 }
 
-/// Goes down to the first field in which the two lines differ.
+/// Descends to the first field in which the two lines differ.
 Difference first_field(const Json& a, const Json& b) {
   Difference difference;
   Step here{.name = {}, .a = &a, .b = &b};
@@ -112,8 +112,8 @@ Difference first_field(const Json& a, const Json& b) {
   return difference;
 }
 
-/// `a` without the members that `b` lacks, at any depth. They are sorted, because builds may list
-/// them in different orders.
+/// Returns `a` without the members that `b` lacks, at any depth. Keys are sorted, because different
+/// builds may list them in different orders.
 Json common_part(const Json& a, const Json& b) {
   if (!a.is_object() || !b.is_object()) return a;
   std::set<std::string> keys;
@@ -125,7 +125,7 @@ Json common_part(const Json& a, const Json& b) {
   return common;
 }
 
-/// The event of `line`, with the kind of the message that it delivers.
+/// Describes the event on `line`, including the message type if it is a delivery.
 std::string describe(std::string_view line) {
   std::string text = trace_file::describe_event(line);
   const Json object = Json::parse(line, nullptr, false);
@@ -142,7 +142,7 @@ std::optional<u64> event_of(std::string_view line) {
   return id->get<u64>();
 }
 
-/// The lines that hold whole events: every line of a trace, those of a chain file's window.
+/// The lines that hold full events: all lines of a trace, or the window of a chain file.
 std::vector<std::string_view> events_of(const Recording& recording) {
   std::vector<std::string_view> events = recording.lines;
   if (recording.is_chain) {
@@ -159,8 +159,8 @@ Difference one_has_ended(std::string_view line, bool a_goes_on) {
   return Difference{.event = event_of(line).value_or(0),
                     .what = what,
                     .field = "the run",
-                    .a = a_goes_on ? "goes on" : "has ended",
-                    .b = a_goes_on ? "has ended" : "goes on",
+                    .a = a_goes_on ? "continues" : "has ended",
+                    .b = a_goes_on ? "has ended" : "continues",
                     .state_only = false};
 }
 
@@ -183,13 +183,13 @@ std::expected<Recording, std::string> read_recording(std::string_view text) {
     recording.ending = trace_file::parse_ending(recording.lines.back());
     if (recording.ending) recording.lines.pop_back();
   }
-  // A run that was cut short may have left a part of its last line.
+  // An interrupted run may have left a partial last line.
   const bool may_be_cut = !recording.is_chain && !recording.ending && !recording.lines.empty();
   if (may_be_cut && !event_of(recording.lines.back())) recording.lines.pop_back();
   for (std::size_t at = 0; recording.is_chain && at < recording.lines.size(); ++at) {
     const bool is_last = at + 1 == recording.lines.size() && !recording.ending;
     if (parse_line(recording.lines[at])) continue;
-    if (!is_last) return std::unexpected(fmt::format("line {} is no checkpoint", at + 2));
+    if (!is_last) return std::unexpected(fmt::format("line {} is not a checkpoint", at + 2));
     recording.lines.pop_back();
   }
   return recording;
@@ -198,26 +198,27 @@ std::expected<Recording, std::string> read_recording(std::string_view text) {
 std::optional<std::string> not_comparable(const Recording& a, const Recording& b) {
   if (a.is_chain != b.is_chain) return "one is a chain file, the other a trace";
   if (a.identity.scenario_hash != b.identity.scenario_hash) {
-    return fmt::format("runs of two scenarios: {} (hash {:016x}) and {} (hash {:016x})",
+    return fmt::format("the runs have different scenarios: {} (hash {:016x}) and {} (hash {:016x})",
                        a.identity.scenario, a.identity.scenario_hash, b.identity.scenario,
                        b.identity.scenario_hash);
   }
   if (a.identity.seed != b.identity.seed) {
-    return fmt::format("runs of two seeds: {} and {}", a.identity.seed, b.identity.seed);
+    return fmt::format("the runs have different seeds: {} and {}", a.identity.seed,
+                       b.identity.seed);
   }
   const auto options_of = [](std::string_view header) {
     return Json::parse(header, nullptr, false).value("options", Json{});
   };
-  // Another build may have more options, or fewer. Those that both have must be equal.
+  // Builds may differ in which options exist, so compare only those that both have.
   const Json in_a = options_of(a.header);
   const Json in_b = options_of(b.header);
   const Difference options = first_field(common_part(in_a, in_b), common_part(in_b, in_a));
   if (options.field.empty()) return std::nullopt;
   if (a.identity.generator != b.identity.generator) {
-    return fmt::format("runs of two generator versions: {} and {}", a.identity.generator,
-                       b.identity.generator);
+    return fmt::format("the runs have different generator versions: {} and {}",
+                       a.identity.generator, b.identity.generator);
   }
-  return fmt::format("the options that were drawn differ: {} {} and {}", options.field, options.a,
+  return fmt::format("the generated options differ: {} {} and {}", options.field, options.a,
                      options.b);
 }
 

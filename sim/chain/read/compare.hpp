@@ -1,7 +1,7 @@
-// Finds where two runs begin to differ. Two chain files show the window of events; two traces, or
-// two windows, show the event and the field.
+// Finds where two runs first diverge. Comparing two chain files narrows the divergence to a window
+// of events; comparing two traces, or two such windows, gives the event and the field.
 //
-// Only compares recordings. The caller makes the runs.
+// This only compares files. The caller performs the runs.
 #pragma once
 
 #include <expected>
@@ -14,29 +14,30 @@
 
 namespace snowflk::sim::chain {
 
-/// A chain file or a trace, in lines.
+/// A chain file or a trace, split into lines.
 struct Recording {
   trace_file::Identity identity;
-  bool is_chain = false;  // else a trace
+  bool is_chain = false;  // false for a trace
   std::string_view header;
-  std::vector<std::string_view> lines;  // between the header and the ending
+  std::vector<std::string_view> lines;  // without the header and the verdict line
   std::optional<trace_file::Ending> ending;
 };
-/// Reads a file of either kind, or says in a sentence what is wrong with it. Borrows `text`.
+/// Parses a chain file or a trace, or returns an error message. The result points into `text`.
 std::expected<Recording, std::string> read_recording(std::string_view text);
 
-/// Returns nothing if the two can be compared. Otherwise returns what else differs, such
-/// as the scenario or the seed: then different events are no surprise.
+/// Returns the reason why the runs cannot be compared, such as different scenarios or seeds, or
+/// nullopt if they should be identical.
 std::optional<std::string> not_comparable(const Recording& a, const Recording& b);
 
-/// The events among which two chain files begin to differ.
+/// The window of events in which two chain files first diverge.
 struct Parting {
   Window window;
-  bool effects = false;  // inputs or effects differ; else only the state does
+  bool effects = false;  // true if inputs or effects differ, false if only the state does
 };
-/// Which digests are compared. In two builds, the state of a world may have different members.
+/// Which digests to compare. State digests are not comparable across builds whose classes have
+/// different members.
 enum class Compared : u8 { effects, effects_and_state };
-/// Returns nothing if both have the same checkpoints. A missing or damaged line is a difference.
+/// Returns nullopt if all checkpoints match. A missing or corrupt line counts as a difference.
 std::optional<Parting> parting_of(const Recording& a, const Recording& b,
                                   Compared compared = Compared::effects_and_state);
 
@@ -45,16 +46,16 @@ struct Difference {
   u64 event = 0;
   std::string what;         // "event 4711 at 1.203000s on node 2: frame_delivered append_entries"
   std::string field;        // "effects: sends[0].leader_commit"
-  std::string a;            // its value in the one run
-  std::string b;            // and in the other
+  std::string a;            // the field's value in the first run
+  std::string b;            // the field's value in the second run
   bool state_only = false;  // inputs and effects are equal, the state after the event is not
 };
 std::optional<Difference> difference_of(const Recording& a, const Recording& b,
                                         Compared compared = Compared::effects_and_state);
-/// The number of events that are recorded whole, not only as digests.
+/// The number of events that are recorded in full, rather than only covered by a checkpoint.
 u64 count_events(const Recording& recording);
 
-/// The difference in one line.
+/// Formats the difference as one line.
 std::string print(const Difference& difference);
 
 }  // namespace snowflk::sim::chain

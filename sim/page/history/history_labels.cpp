@@ -11,10 +11,10 @@
 namespace snowflk::sim::page {
 namespace {
 
-constexpr std::size_t kLabelBytes = 32;  // of one word
-constexpr std::size_t kLabelItems = 13;  // words of a command, or values of a reply
+constexpr std::size_t kLabelBytes = 32;  // maximum length of a key or value
+constexpr std::size_t kLabelItems = 13;  // maximum words per command, or values per reply
 
-/// The first items, and how many follow. item(at) is the text of one.
+/// Joins the first kLabelItems items and counts the rest. `item(at)` formats one item.
 template <class Item>
 std::string listed(std::size_t count, std::string_view between, Item item) {
   std::string text;
@@ -31,7 +31,7 @@ std::string_view after_line(std::string_view reply) {
   return end == std::string_view::npos ? std::string_view{} : reply.substr(end + 2);
 }
 
-/// The value, if `reply` begins with one.
+/// Returns the contents of the RESP bulk string at the start of `reply`, if there is one.
 std::optional<std::string_view> value_in(std::string_view reply) {
   if (!reply.starts_with('$')) return std::nullopt;
   const auto size = parse_integer(reply.substr(1, reply.find("\r\n") - 1));
@@ -39,7 +39,7 @@ std::optional<std::string_view> value_in(std::string_view reply) {
   return after_line(reply).substr(0, static_cast<std::size_t>(*size));
 }
 
-/// The replies in an array.
+/// Splits a RESP array into its elements.
 std::vector<std::string_view> items_in(std::string_view array) {
   std::vector<std::string_view> items;
   for (std::string_view rest = after_line(array); !rest.empty();) {
@@ -60,7 +60,7 @@ std::string item_label(std::string_view reply) {
   return text.substr(1, text.size() - 2);
 }
 
-/// Two replies whose labels are alike, in a form that tells them apart.
+/// Formats `reply` in enough detail to distinguish it from `other`, which has the same label.
 std::string spelled_out(std::string_view reply, std::string_view other) {
   constexpr std::size_t kBefore = 8;
   const auto value = value_in(reply);

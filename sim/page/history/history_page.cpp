@@ -14,16 +14,16 @@ namespace {
 
 constexpr std::size_t kKeysOnPage = 1000;
 constexpr std::size_t kRowsOfFirstKey = 10'000;
-constexpr std::size_t kRowsOfOtherKeys = 40'000;  // together
+constexpr std::size_t kRowsOfOtherKeys = 40'000;  // total for all other keys
 constexpr std::size_t kKeyNames = 4;
 
 /// Parses the commands of a history. A command is valid until the next one is parsed.
 class CommandReader {
  public:
   explicit CommandReader(const History& history) : history_(history) {}
-  /// REQUIRES: it is judged.
+  /// REQUIRES: the checker supports the operation's command.
   Command operator()(OperationId id) { return parse(id).value(); }
-  /// An error for what the judge skips, such as the commands of operators.
+  /// Returns an error for commands that the checker skips, such as admin commands.
   std::expected<Command, std::string> parse(OperationId id) {
     history_.words(history_.operation(id), words_);
     return parse_command(words_);
@@ -37,10 +37,11 @@ class CommandReader {
 struct ShownKey {
   const KeyOrder* key = nullptr;
   std::set<std::string_view> names = {};
-  std::vector<OperationId> ignored = {};  // failed, or reads without an answer
+  std::vector<OperationId> ignored = {};  // failed operations and unanswered reads
 };
 
-/// Wrong keys come first, the one of the verdict before all; then the undecided ones.
+/// Sorts the keys: the one that the checker reported, other non-linearizable keys, undecided keys,
+/// then the rest.
 std::vector<ShownKey> keys_to_show(std::span<const KeyOrder> keys,
                                    std::span<const OperationId> named) {
   std::vector<ShownKey> shown;
@@ -57,7 +58,7 @@ std::vector<ShownKey> keys_to_show(std::span<const KeyOrder> keys,
   return shown;
 }
 
-/// Finds the names of the keys, and the operations on them that the judge has ignored.
+/// Fills in each key's names, and the operations on it that the checker ignored.
 void complete_keys(const History& history, std::vector<ShownKey>& shown) {
   CommandReader command_of{history};
   std::map<std::string_view, ShownKey*> by_name;
@@ -84,12 +85,12 @@ void complete_keys(const History& history, std::vector<ShownKey>& shown) {
 
 struct OrderRow {
   OperationId id;
-  std::size_t step = 0;  // its place in the order, from 1; 0: none
-  u64 after = 0;         // with a step: it takes effect right after this event
+  std::size_t step = 0;  // 1-based position in the linearization; 0 if not in it
+  u64 after = 0;         // if linearized, it takes effect right after this event
 };
 
-/// The order, then the operation at which it ends, then all others. What had no effect stands where
-/// it was invoked.
+/// Lists the linearized operations, then the first one that cannot be linearized, then the rest.
+/// Operations that had no effect are placed by invocation time.
 std::vector<OrderRow> order_rows(const History& history, const ShownKey& shown) {
   const KeyOrder& key = *shown.key;
   std::vector<OperationId> placed = key.order;
@@ -115,7 +116,7 @@ std::vector<OrderRow> order_rows(const History& history, const ShownKey& shown) 
   return rows;
 }
 
-/// Writes one key, and replays its order in the model for the values.
+/// Writes one key's rows as JSON, replaying its linearization on the model to get the values.
 class KeyWriter {
  public:
   KeyWriter(const History& history, const ShownKey& shown, std::span<const OperationId> named,
@@ -147,7 +148,8 @@ class KeyWriter {
   }
 
  private:
-  static constexpr std::size_t kFarMax = 100;  // named operations outside the window
+  // limit on reported operations that are shown outside the row window
+  static constexpr std::size_t kFarMax = 100;
 
   void write_row(const OrderRow& row, std::size_t place, bool is_named) {
     const Operation& operation = history_.operation(row.id);
@@ -172,7 +174,8 @@ class KeyWriter {
     json_.end_object();
   }
 
-  /// Why the command cannot come next; empty if it can. It is the last one that the model sees.
+  /// Returns why `command` cannot be linearized next, or "" if it can. This applies it to the
+  /// model, so no other command may be applied afterwards.
   std::string mismatch(const Command& command, std::string_view got) {
     const std::string_view expected = model_.apply(command);
     return got.empty() || got == expected ? "" : mismatch_label(command, expected, got);

@@ -1,4 +1,5 @@
-// A history as its page shows it: for each key, a row for each operation, in the longest order.
+// Builds the HTML report data for a history: for each key, one row per operation, ordered by the
+// longest partial linearization.
 #pragma once
 
 #include <span>
@@ -9,12 +10,12 @@
 
 namespace snowflk::sim::page {
 
-/// PageData::pack() of a run without events. Its head has the members of `about`, and "history",
-/// which tools/viewer/src/history/data.ts describes. `named`: the operations that the verdict
-/// names.
+/// Returns data in the format of PageData::pack(), with no events. Its JSON header has the members
+/// of `about` plus "history" (see tools/viewer/src/history/data.ts). `named` lists the operations
+/// that the checker reported.
 ///
-/// The size is bounded. Of many keys it has those without a whole order first, and of a long key
-/// the rows around the end of its order.
+/// The size is bounded. Keys that were not shown to be linearizable take priority, and a key with
+/// many operations keeps only the rows around the point where linearization fails.
 std::string history_page(const History& history, std::span<const KeyOrder> keys,
                          std::span<const OperationId> named, std::string_view about);
 
