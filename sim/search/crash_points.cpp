@@ -12,7 +12,7 @@ using scenario::RunState;
 
 namespace {
 
-/// Lists the effects that happen before the healing.
+/// Collects the crash points that occur before faults are healed.
 class Effects final : public UntilStopped {
  public:
   using UntilStopped::UntilStopped;
@@ -53,7 +53,7 @@ class Effects final : public UntilStopped {
   std::vector<CrashPoint> points_;
 };
 
-/// Writes the bits of `subset` as choices, the lowest bit first; never empty.
+/// Formats `subset` as '0' and '1' characters, lowest bit first. The result is never empty.
 std::string choices_of(u64 subset, u64 count) {
   std::string keep;
   for (u64 bit = 0; bit < std::max<u64>(count, 1); ++bit) {
@@ -86,7 +86,7 @@ class Crasher final : public scenario::Explorer {
   [[nodiscard]] CrashTrial take() { return std::move(trial_); }
 
  private:
-  /// False: the event is not due.
+  /// Tries every kind of crash at the next point. Returns false if its event is not due yet.
   bool try_point(const RunState& run, VirtualTime limit, bool ordered) {
     CrashPoint point = points_[next_];
     if (!try_fork(run, limit, ordered, point)) return false;
@@ -96,7 +96,7 @@ class Crasher final : public scenario::Explorer {
       point.keep = std::move(keep);
       static_cast<void>(try_fork(run, limit, ordered, point));
     };
-    try_choices("0");  // also shows how many choices there are
+    try_choices("0");  // lose all unsynced writes; this also sets `choices_`
     const u64 count = choices_;
     if (count <= limits_.choices_max) {
       for (u64 subset = 1; subset < u64{1} << count; ++subset) {
@@ -115,7 +115,8 @@ class Crasher final : public scenario::Explorer {
     return true;
   }
 
-  /// False: the event is not due.
+  /// Crashes a copy of the run at `point` and runs it to the end. Returns false if the event is not
+  /// due yet.
   bool try_fork(const RunState& run, VirtualTime limit, bool ordered, const CrashPoint& point) {
     RunState fork = run;
     fork.explorer = nullptr;

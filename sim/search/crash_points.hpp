@@ -1,8 +1,9 @@
-// Tries all crash points of a run. At each effect the world is copied, the node ends there in every
-// way that is possible, and the copy must heal, converge, and have lost nothing.
+// Systematic crash testing. At each effect of a run, the world is copied and the node crashes in
+// every possible way: a process kill, or a power loss that keeps some subset of the unsynced
+// writes. Each copy must then recover and converge without losing data.
 //
-// Effects are completed disk operations, messages and replies. In a step with messages there is a
-// point before the first and after each one: right after one is right before the next.
+// Effects are completed disk operations, sent messages and replies. A step that sends messages has
+// a crash point before the first message and after each one.
 #pragma once
 
 #include <functional>
@@ -16,23 +17,25 @@
 
 namespace snowflk::sim::search {
 
-/// The places where a node may end, in the order of events. The kind of crash is left open. If the
-/// search is stopped, some are missing.
-/// REQUIRES: the run passes, or a check ends it.
+/// Returns the run's crash points in event order, without choosing the kind of crash. The list is
+/// incomplete if the search is stopped.
+/// REQUIRES: the run passes or ends in a checker violation (not in an assertion).
 std::vector<scenario::CrashPoint> crash_points_of(const scenario::Scenario& scenario,
                                                   const WorldOptions& options, Effort& effort);
 
 struct CrashLimits {
-  u32 choices_max = 12;  // up to this many sectors, lengths and names, all subsets are tried
-  u32 samples = 64;      // for more, this many subsets: the empty one, the full one and drawn ones
+  // With up to this many unsynced sectors, file lengths and directory entries, every subset is
+  // tried.
+  u32 choices_max = 12;
+  u32 samples = 64;  // subsets to try otherwise: none, all, and random ones
 };
 
 struct CrashCounts {
   u64 points = 0;
   u64 forks = 0;
-  u64 events = 0;    // of all forks together, counted from the fork
-  u64 complete = 0;  // points with few choices: all subsets were tried
-  u64 sampled = 0;   // points with more choices
+  u64 events = 0;    // total over all forks, each counted from its fork point
+  u64 complete = 0;  // points at which every subset was tried
+  u64 sampled = 0;   // points at which subsets were sampled
   u64 drawn = 0;     // subsets tried at the sampled points
 };
 
@@ -43,11 +46,11 @@ struct CrashFinding {
 
 struct CrashTrial {
   CrashCounts counts;
-  std::optional<CrashFinding> finding;  // the first; nothing was tried after it
+  std::optional<CrashFinding> finding;  // the first failure, which ends the search
 };
 
-/// Tries `points`, which are some of crash_points_of(), in their order. Calls `about_to` before
-/// each fork runs, because the fork may end in an assertion.
+/// Tests `points`, a subsequence of crash_points_of(). Calls `about_to` before each fork runs, so
+/// that the caller knows the crash point if an assertion fails.
 CrashTrial try_crash_points(const scenario::Scenario& scenario, const WorldOptions& options,
                             std::span<const scenario::CrashPoint> points, const CrashLimits& limits,
                             const std::function<void(const scenario::CrashPoint&)>& about_to);

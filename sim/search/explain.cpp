@@ -5,8 +5,8 @@
 namespace snowflk::sim::search {
 namespace {
 
-/// Keeps only the first steps. Then all faults are healed, and the cluster has its time to
-/// converge.
+/// Truncates the script to `steps` steps, after which all faults are healed and the cluster is
+/// given time to converge.
 Recording healed_after(const Recording& recording, std::size_t steps) {
   Recording healed = without_steps(recording, steps, recording.scenario.script.size());
   healed.scenario.heal = true;

@@ -16,10 +16,9 @@ struct Without {
 };
 
 struct Explanation {
-  std::vector<Without> without;  // for each step, in order
-  /// From this step on the run is lost: it still fails in the same way if only the steps up to here
-  /// are done, and the cluster is then healed and left alone. SIZE_MAX: after any step, healing
-  /// still prevents the failure.
+  std::vector<Without> without;  // one result per step, in order
+  /// The step at which the failure becomes inevitable: it still occurs if the script stops after
+  /// this step and all faults are healed. SIZE_MAX if healing after any step prevents it.
   std::size_t decided_at = SIZE_MAX;
 };
 

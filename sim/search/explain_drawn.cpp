@@ -5,7 +5,7 @@
 namespace snowflk::sim::search {
 namespace {
 
-/// A binary search over whole milliseconds.
+/// Binary-searches, in milliseconds, for the shortest fault injection phase that still fails.
 Duration decided_at(Recording run, const Failure& failure, Effort& effort) {
   i64 passes_ms = 0;
   i64 fails_ms = (run.options.chaos.value + milliseconds(1).value - 1) / milliseconds(1).value;
@@ -26,7 +26,7 @@ Duration decided_at(Recording run, const Failure& failure, Effort& effort) {
 DrawnExplanation explain_drawn(const scenario::Scenario& scenario, const WorldOptions& options,
                                const Failure& failure, Effort& effort) {
   DrawnExplanation explanation;
-  effort.pass = "without each class of faults";
+  effort.pass = "without each fault class";
   for (const Disturbance& gone : disturbances()) {
     const auto quieter = without(options, gone);
     if (!quieter) continue;
@@ -38,7 +38,7 @@ DrawnExplanation explain_drawn(const scenario::Scenario& scenario, const WorldOp
   for (const Disturbance& kept : disturbances()) {
     if (without(enough, kept)) explanation.enough.push_back(kept.name);
   }
-  effort.pass = "faults for less time";
+  effort.pass = "shorter fault injection";
   explanation.decided_at = decided_at({scenario, options}, failure, effort);
   return explanation;
 }

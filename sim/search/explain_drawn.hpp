@@ -1,5 +1,5 @@
-// Explains why a seed fails: which of its classes of faults are necessary, and from what time on
-// the failure is certain.
+// Explains why a seed fails: which fault classes are necessary, and when the failure becomes
+// inevitable.
 #pragma once
 
 #include <string_view>
@@ -9,22 +9,22 @@
 
 namespace snowflk::sim::search {
 
-/// The result of a run without one of its classes of faults.
+/// The result of a run with one fault class disabled.
 struct WithoutClass {
   std::string_view name;
   Failure failure;  // none: it passes
 };
 
 struct DrawnExplanation {
-  std::vector<WithoutClass> without;     // for each class that is on
-  std::vector<std::string_view> enough;  // with these alone it fails in the same way
-  /// It fails in the same way with faults up to this time, but not with a millisecond less. 0: it
-  /// fails even without time for faults.
+  std::vector<WithoutClass> without;     // one result per enabled fault class
+  std::vector<std::string_view> enough;  // fault classes that suffice to reproduce the failure
+  /// The failure occurs if faults are injected for this long, but not for a millisecond less. 0 if
+  /// it occurs even without a fault injection phase.
   Duration decided_at;
 };
 
 /// If the search is stopped, only the first classes have a result.
-/// REQUIRES: a run of `scenario` in a world of `options` fails like `failure`.
+/// REQUIRES: running `scenario` with `options` reproduces `failure`.
 DrawnExplanation explain_drawn(const scenario::Scenario& scenario, const WorldOptions& options,
                                const Failure& failure, Effort& effort);
 

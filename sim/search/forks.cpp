@@ -12,7 +12,7 @@ using scenario::RunState;
 
 namespace {
 
-/// None, some, or many. Finer features would make every state rare.
+/// Buckets a count as none, some or many. Finer features would make every state rare.
 u64 roughly(u64 count) { return count == 0 ? 0 : count < 4 ? 1 : 2; }
 
 /// The highest values that any node has.
@@ -46,7 +46,7 @@ u64 links_of(const World& world, NodeId node) {
   return open == 0 ? 0 : open < 2 * (world.size() - 1) ? 1 : 2;
 }
 
-/// A rough description of a node, made of small integers.
+/// A coarse abstraction of one node's state, packed as 2-bit fields.
 u64 look_of(const World& world, NodeId node, const Highest& highest) {
   u64 look = 1;
   const auto add = [&look](u64 value) { look = look * 4 + std::min<u64>(value, 3); };
@@ -137,8 +137,8 @@ class FamilyTree {
     if (run.violation) family_.finding = ForkFinding{.forks = forks, .violation = *run.violation};
   }
 
-  /// Keeps the state if its feature is new in this family, and if there is room or it is rarer than
-  /// another kept one.
+  /// Keeps the state as a fork candidate if its feature is new for this seed. When the pool is
+  /// full, it replaces the most common candidate, unless it is more common still.
   void keep(const RunState& run, const std::vector<ForkPoint>& forks, u64 feature) {
     if (family_.seen[feature] > 1) return;
     const auto commonness = [&](const Kept& kept) {

@@ -1,10 +1,9 @@
-// Forks from states with rare features: when a run reaches a state that was seldom seen, the run is
-// copied, and the copy goes on with new draws.
+// Novelty search by forking: when a run reaches a rarely seen state, it is copied, and the copy
+// continues with a different random seed.
 //
-// A feature is a rough description of a state: who leads, how terms and logs compare, whose disk is
-// behind, who is cut off. It does not depend on the nodes' names. A family is the run of one seed
-// with all its forks and their forks. Families share nothing but the features that were seen
-// before.
+// A feature is a coarse abstraction of a state, independent of node ids: who leads, how terms and
+// logs compare, whose disk is busy, who is partitioned. A family is the run of one seed plus all
+// forks descended from it. Families share only the counts of previously seen features.
 #pragma once
 
 #include <functional>
@@ -24,7 +23,7 @@ using FeatureCounts = std::map<u64, u64>;
 u64 feature_of(const World& world);
 
 struct ForkLimits {
-  u32 forks = 32;  // per family
+  u32 forks = 32;  // maximum forks per seed
   u32 kept = 32;   // how many states are kept at a time to fork from
 };
 
@@ -34,15 +33,16 @@ struct ForkFinding {
 };
 
 struct Family {
-  u64 states = 0;  // states whose feature differs from the one before
+  u64 states = 0;  // number of times that a run's feature changed
   u64 forks = 0;
   u64 events = 0;
   FeatureCounts seen;
-  std::optional<ForkFinding> finding;  // the first; nothing was tried after it
+  std::optional<ForkFinding> finding;  // the first failure, which ends the search
 };
 
-/// Runs the seed and its forks. `before`: what other families have seen. Calls `about_to` before
-/// each run goes on, because the run may end in an assertion. REQUIRES: the scenario has no script.
+/// Runs one seed and its forks. `before` holds the feature counts from other seeds. Calls
+/// `about_to` before each run, so that the caller knows the fork points if an assertion fails.
+/// REQUIRES: the scenario has no script.
 Family explore_family(const scenario::Scenario& scenario, const WorldOptions& options,
                       const FeatureCounts& before, const ForkLimits& limits,
                       const std::function<void(const std::vector<scenario::ForkPoint>&)>& about_to);

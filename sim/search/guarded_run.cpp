@@ -30,7 +30,8 @@ void run_tapped(scenario::RunState& run, const InputTap& tap) {
   finish(run);
 }
 
-/// The number of the input, from 1, in or after which the process dies; UINT64_MAX: it survives.
+/// Returns the 1-based number of the last input before the child process dies, or UINT64_MAX if it
+/// survives.
 u64 fatal_input(const scenario::Scenario& scenario, const WorldOptions& options, Effort& effort) {
   const auto count = std::static_pointer_cast<u64>(shared_memory(sizeof(u64)));
   const auto work = [&](u64) {
@@ -57,7 +58,7 @@ scenario::RunParts run_guarded(const scenario::Scenario& scenario, const WorldOp
       if (--left != 0) return;
       StepRecord last = record;
       last.effects = &none;
-      // The trials at rest run on copies of the world, and are not recorded.
+      // End-of-run probes use copies of the world and are not recorded.
       if (&at == &run.world.host(at.id)) watcher.event(run.world, last);
       throw LastInput{};
     });

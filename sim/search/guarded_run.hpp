@@ -1,4 +1,4 @@
-// Runs a scenario in this process, although an assertion or a crash may end that run.
+// Safely runs, in this process, a scenario that may fail an assertion or crash.
 #pragma once
 
 #include "sim/scenario/run/run_state.hpp"
@@ -6,8 +6,8 @@
 
 namespace snowflk::sim::search {
 
-/// A child process runs it first. If that process dies, this run ends before the last input that a
-/// node got there. The recorder, which may be null, sees that input too.
+/// Runs the scenario in a child process first. If the child dies, the run in this process stops
+/// just before the fatal input. `recorder`, which may be null, still sees that input.
 scenario::RunParts run_guarded(const scenario::Scenario& scenario, const WorldOptions& options,
                                Recorder* recorder, Effort& effort);
 

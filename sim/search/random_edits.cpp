@@ -10,7 +10,7 @@ using scenario::MessageArgs;
 using scenario::Step;
 using scenario::Verb;
 
-/// One edit at a drawn span of a script, which is not empty.
+/// One random edit to a random range of steps. REQUIRES: the script is not empty.
 class RandomEdit {
  public:
   RandomEdit(Recording& recording, Prng& prng)
@@ -31,7 +31,7 @@ class RandomEdit {
  private:
   i64 below(i64 bound) { return static_cast<i64>(prng_.below(static_cast<u64>(bound))); }
   u32 any_node() { return static_cast<u32>(1 + below(recording_.scenario.nodes)); }
-  /// `instead` takes the place of the steps of the span that are gone.
+  /// Removes the steps in the range that match `is_gone`, and inserts `instead` in their place.
   template <class IsGone>
   void replace(IsGone is_gone, std::optional<Step> instead) {
     const auto last =
@@ -45,7 +45,8 @@ class RandomEdit {
   void remove_at_node() {
     replace([node = any_node()](const Step& step) { return touches(step, node); }, std::nullopt);
   }
-  /// All nodes, or all but a few, talk until they are done.
+  /// Replaces deliveries with one `exchange` step, in which all nodes but at most two exchange
+  /// messages until idle.
   void exchange() {
     std::vector<u32> apart;
     for (i64 left = below(3); left > 0; --left) apart.push_back(any_node());
@@ -61,7 +62,8 @@ class RandomEdit {
         },
         talk);
   }
-  /// One step delivers all messages of a link, or of a kind.
+  /// Replaces individual deliveries with one step that delivers all messages on a link, or of one
+  /// type.
   void widen() {
     if (first_->verb != Verb::deliver && first_->verb != Verb::duplicate) return move();
     const std::string type{below(2) == 0 ? "any" : message_type(*first_)};

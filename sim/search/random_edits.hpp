@@ -1,7 +1,8 @@
-// Shrinks a schedule by a random walk through schedules that fail alike and are no longer.
+// Shrinks a schedule by a random walk, accepting any edit that reproduces the failure without
+// making the schedule longer.
 //
-// The messages of a user's store hold ids and counters, so a recorded step rarely fits after an
-// earlier one is gone. The walk puts coarser steps in its place, which name no single message.
+// Messages of a user's store contain ids and counters, so a recorded delivery rarely matches once
+// an earlier step is removed. The edits substitute coarser steps that select no specific message.
 #pragma once
 
 #include "sim/search/smallest.hpp"

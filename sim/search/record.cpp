@@ -13,18 +13,18 @@ using scenario::Step;
 
 namespace {
 
-/// In a schedule disks take less time and reads take none. So a node may have done earlier what it
-/// was woken for, and now wait for something later. Waking it anyway would move its clock ahead to
-/// that.
+/// Removes `wake` steps whose timer is not due on replay. Disks are faster in a schedule and reads
+/// are instant, so a node may have finished its work early and set a later timer. Waking it anyway
+/// would advance its clock to that deadline.
 Recording with_due_wakes(const Recording& recording, Effort& effort) {
   const Recording patient = with_wakes_if_due(recording);
   const auto run = run_guarded(patient.scenario, patient.options, nullptr, effort);
   return without_early_wakes(recording, run.steps_passed_over);
 }
 
-/// After the healing the cluster runs by itself, and how long things take may decide whether it
-/// converges. So this uses the delays of the recorded run, and tries several seeds. The seed also
-/// decides how much a failed write leaves.
+/// Retries the recording with several seeds and the original run's latencies. After healing the
+/// cluster runs unscripted, and timing may decide whether it converges. The seed also decides how
+/// much of a failed write reaches the disk.
 std::optional<Recording> with_other_draws(const Recording& recording, const WorldOptions& recorded,
                                           const Failure& failure, Effort& effort) {
   constexpr u64 kSeedsTried = 24;
@@ -44,8 +44,8 @@ std::optional<Recording> with_other_draws(const Recording& recording, const Worl
   return make(found->index);
 }
 
-/// The script has all requests up to the healing. After it, the run's clients read every key, and
-/// the cluster may fail to answer them.
+/// Restores the workload's final reads of every key, which the cluster may fail to answer. All
+/// earlier requests are already in the script.
 Recording with_final_reads(const Recording& recording, const WorldOptions& recorded) {
   Recording read = recording;
   read.options.workload = recorded.workload;
@@ -53,7 +53,7 @@ Recording with_final_reads(const Recording& recording, const WorldOptions& recor
   return read;
 }
 
-/// Keeps only what belongs in the file of a recording.
+/// Copies only the scenario fields that a recording needs, dropping expectations.
 Recording without_claims(const scenario::Scenario& scenario, const WorldOptions& options) {
   Recording recording{.scenario = {}, .options = options};
   recording.scenario.story = scenario.story;
@@ -96,24 +96,25 @@ std::optional<Recording> recorded_before(const scenario::Scenario& scenario,
 
 namespace {
 
-/// A form of `told` that ends with `failure`.
+/// Returns a variant of `told` that reproduces `failure`, if any does.
 std::optional<Recording> in_any_form(const Recording& told, const Failure& failure,
                                      Effort& effort) {
   const auto fails_alike = [&](const Recording& form) -> std::optional<Recording> {
     return try_out(form, effort).failure.is_like(failure) ? std::optional{form} : std::nullopt;
   };
-  // Either the streams between nodes open and close as recorded, or they exist whenever they can.
+  // Peer connections either open and close as recorded, or connect automatically.
   const Recording streaming = with_streams_by_themselves(told);
   for (const Recording* each : {&told, &streaming}) {
     const Recording due = with_due_wakes(*each, effort);
     if (auto whole = fails_alike(due)) return whole;
-    if (due.scenario.script.size() == each->scenario.script.size()) continue;  // equal
+    if (due.scenario.script.size() == each->scenario.script.size()) continue;  // already tried
     if (auto whole = fails_alike(*each)) return whole;
   }
   return std::nullopt;
 }
 
-/// The ways in which a schedule can end, in the order in which they are tried.
+/// Returns candidate schedules that differ in where the script ends and whether faults are then
+/// healed, in the order to try them.
 std::vector<Recording> tellings_of(const Recorder& recorder, const scenario::Scenario& scenario,
                                    const WorldOptions& options, const Failure& failure) {
   Recording whole = recorder.recording(scenario, options, false);
@@ -132,7 +133,7 @@ std::vector<Recording> tellings_of(const Recorder& recorder, const scenario::Sce
   if (!recorder.saw_healing()) return tellings;
   std::ranges::move(recorder.losses(), std::back_inserter(before_healing.scenario.script));
   if (options.system->may_lose_messages(options)) add_healed(std::move(before_healing));
-  // A failure may need what the clients wrote after the healing.
+  // The failure may depend on client writes made after faults were healed.
   const auto& script = whole.scenario.script;
   const auto is_request = [](const Step& step) { return step.verb == scenario::Verb::propose; };
   const auto requests_end = static_cast<std::size_t>(
@@ -150,9 +151,9 @@ std::vector<Recording> tellings_of(const Recorder& recorder, const scenario::Sce
 std::expected<Recording, std::string> record_failure(const scenario::Scenario& scenario,
                                                      const WorldOptions& options,
                                                      const Failure& failure, Effort& effort) {
-  effort.pass = "a schedule";
+  effort.pass = "recording a schedule";
   std::vector<Recording> inexact;
-  // Most runs fail without the exact duration of their reads.
+  // Try without scripted disk reads first: most failures do not depend on their timing.
   for (const Reads reads : {Reads::by_themselves, Reads::by_hand}) {
     Recorder recorder{reads};
     run_guarded(scenario, options, &recorder, effort);
@@ -166,7 +167,7 @@ std::expected<Recording, std::string> record_failure(const scenario::Scenario& s
     if (auto other = with_other_draws(told, options, failure, effort)) return *std::move(other);
   }
   return std::unexpected(
-      "the run cannot be written as a schedule: repeated step by step, it ends differently");
+      "the run cannot be written as a schedule: a step-by-step replay gives a different result");
 }
 
 }  // namespace snowflk::sim::search

@@ -9,15 +9,15 @@
 
 namespace snowflk::sim::search {
 
-/// Records the run in a world of `options`, which ended in `failure`, and checks that the recording
-/// fails like it. If not, a sentence that says why.
+/// Records the run that ended in `failure` and verifies that the recording reproduces it. Returns
+/// an error message if it does not.
 std::expected<Recording, std::string> record_failure(const scenario::Scenario& scenario,
                                                      const WorldOptions& options,
                                                      const Failure& failure, Effort& effort);
 
-/// Makes a recording from a scenario in the form that `sim shrink` writes: waits become times, and
-/// each message is identified by its bytes, not by its place among others. Nothing if the scenario
-/// has another form, or if the recording does not fail like `failure`.
+/// Converts a scenario written by `sim shrink` back to a recording: relative waits become absolute
+/// times, and messages are identified by content hash instead of queue position. Returns nullopt
+/// for other scenarios, or if the result does not reproduce `failure`.
 std::optional<Recording> recorded_before(const scenario::Scenario& scenario,
                                          const WorldOptions& options, const Failure& failure,
                                          Effort& effort);

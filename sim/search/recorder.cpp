@@ -26,7 +26,7 @@ std::string name_of(OperationId operation) { return fmt::format("op{}", operatio
 
 NodeRef ref(NodeId node) { return NodeRef{.number = node.value, .name = {}}; }
 
-/// The options of a world that draws nothing that matters: all that happened is in the script.
+/// Disables random faults, delays and workload, since the script now contains their effects.
 WorldOptions without_draws(WorldOptions options) {
   scenario::Scenario recorded;
   recorded.recorded = true;
@@ -38,8 +38,8 @@ WorldOptions without_draws(WorldOptions options) {
   options.disk.sync_mean = quiet.disk.sync_mean;
   options.disk.write_error_ppm = options.disk.sync_error_ppm = options.disk.read_error_ppm = 0;
   options.disk.short_ppm = options.disk.slow_read_ppm = 0;
-  // The script has a step for each operation that a full disk refused, so no real limit is needed.
-  // A capacity that is never reached keeps the check little_room on.
+  // The script has a step for each operation that failed on a full disk, so no real limit is
+  // needed. An unreachable capacity keeps the `little_room` checker enabled.
   if (options.disk.capacity_bytes != 0 || options.disk.weak_capacity_bytes != 0) {
     options.disk.capacity_bytes = 1'000'000'000;
   }
@@ -49,12 +49,12 @@ WorldOptions without_draws(WorldOptions options) {
   options.faults = FaultOptions{};
   options.clock.tick = options.clock.wake_delay_max = options.disk.background_delay = Duration{0};
   options.workload = quiet.workload;
-  options.safety_only = false;  // The file of a schedule cannot say it.
+  options.safety_only = false;  // A schedule file cannot express this option.
   options.chaos = Duration{0};
   return options;
 }
 
-/// What a fork did to the run: from there on random draws started anew.
+/// Returns a step that reseeds the random generators, as a fork did in the original run.
 Step redraw(u64 seed, VirtualTime at) {
   Step step{Verb::redraw};
   step.args<scenario::RedrawArgs>().seed = seed;
@@ -66,7 +66,8 @@ Step redraw(u64 seed, VirtualTime at) {
 
 void Recorder::say(const World& world, std::string_view) { note_healing(world); }
 
-// The healing frees and mends all disks, but there is no event for that.
+// Healing frees space and clears faults on all disks without emitting an event, so add steps for
+// that.
 void Recorder::note_healing(const World& world) {
   if (!world.healed() || before_healing_ != SIZE_MAX) return;
   before_healing_ = steps_.size();
@@ -113,7 +114,7 @@ void Recorder::event(const World& world, const StepRecord& record) {
   if (reads_ == Reads::by_hand) note_reads_asked(record);
 }
 
-/// What stops or changes a node.
+/// Records node-level events: crashes, upgrades, wipes, tampering and scripted inputs.
 void Recorder::add_to_node(const World& world, const StepRecord& record) {
   if (const auto* crash = std::get_if<NodeCrashed>(&record.what)) {
     add_crash(world, record, crash->kind == CrashKind::process ? Verb::crash : Verb::power_cut);
@@ -183,7 +184,7 @@ Step& Recorder::add_on_link(const StepRecord& record, Verb verb, NodeId peer) {
   return step;
 }
 
-// Finds the frame that was sent, and the bit that flipped on the way. Borrows from frames_.
+// Finds the original frame and the bit that flipped in transit. The result points into `frames_`.
 std::optional<Recorder::Flipped> Recorder::undo_flip(NodeId to, EventId cause,
                                                      Bytes arrived) const {
   const auto sent = frames_.find(cause);
@@ -203,8 +204,8 @@ std::optional<Recorder::Flipped> Recorder::undo_flip(NodeId to, EventId cause,
   return std::nullopt;
 }
 
-// If a copy of this message arrived before, that delivery becomes a `duplicate`, which leaves a
-// copy.
+// If this message was delivered before, the earlier step becomes a `duplicate`, which leaves a copy
+// on the link.
 void Recorder::add_message(const StepRecord& record, const FrameDelivered& frame) {
   const auto turned =
       frame.damaged ? undo_flip(record.node, record.cause, record.bytes) : std::nullopt;
@@ -228,7 +229,7 @@ void Recorder::add_message(const StepRecord& record, const FrameDelivered& frame
 
 void Recorder::add_disk_op(const StepRecord& record, const DiskOpFinished& done) {
   auto& finish = add(record, Verb::finish).args<scenario::FinishArgs>();
-  // Names only the lane, not the operation: a shorter run has other operations.
+  // Identify only the disk queue, not the operation: a shrunk run issues different operations.
   finish.lane = name_of(done.lane);
   if (done.refused) finish.error = name_of(done.error);
 }
@@ -249,8 +250,8 @@ void Recorder::add_blemish(const StepRecord& record, const DiskBlemished& blemis
   damage.other_offset = blemished.other_offset;
 }
 
-// In the schedule reads may take no time, so the node may have begun disk operations that it had
-// not begun in the run. So the step says in which lanes an operation was under way.
+// Reads may be instant on replay, so the node may have issued disk operations that it had not in
+// the original run. The step therefore records which disk queues had an operation in flight.
 void Recorder::add_crash(const World& world, const StepRecord& record, Verb verb) {
   auto& crash = add(record, verb).args<scenario::CrashArgs>();
   crash.keep = record.kept;
@@ -269,7 +270,7 @@ void Recorder::add_request(const World& world, const StepRecord& record,
   asked_on_[request.connection] = request.operation;
 }
 
-// A client that has its answer needs no step.
+// Records a client disconnect, unless the client already has its reply.
 void Recorder::add_leaving(const World& world, const StepRecord& record, u64 connection) {
   const auto asked = asked_on_.find(connection);
   if (asked == asked_on_.end()) return;

@@ -1,11 +1,11 @@
-// Turns a run into a schedule: a script by hand, which no longer needs the generator.
+// Records a run as a schedule: a script that drives every event explicitly, and so no longer
+// depends on randomly generated faults.
 //
-// Every input of a node becomes a step: a message that arrived, a deadline that passed, a disk
-// operation that was done, a request of a client. What did not happen (a lost message, a message on
-// a cut link) has no step. The schedule keeps the effects of faults, not the draws that caused
-// them, so a shrinker can remove each effect by itself.
+// Every input to a node becomes a step: a message delivery, a timer, a completed disk operation or
+// a client request. A message that was lost has no step. The schedule holds the effects of faults
+// rather than the random choices behind them, so the shrinker can remove each effect independently.
 //
-// Reads are recorded only on request: most failures do not depend on how long a read takes.
+// Disk reads are recorded only on request, because most failures do not depend on their timing.
 #pragma once
 
 #include <map>
@@ -23,6 +23,7 @@ struct Recording {
   WorldOptions options;
 };
 
+/// Whether disk reads complete automatically in the schedule, or each has a step.
 enum class Reads : u8 { by_themselves, by_hand };
 
 class Recorder final : public scenario::Watcher {
@@ -31,13 +32,13 @@ class Recorder final : public scenario::Watcher {
   void event(const World& world, const StepRecord& record) override;
   void say(const World& world, std::string_view text) override;
 
-  /// The run so far. `of` and `options` are those of the run. With `until_healing` the schedule
-  /// ends at the healing, and what follows happens by itself.
+  /// Returns the schedule so far. `of` and `options` are the run's scenario and options. With
+  /// `until_healing`, the script ends where faults were healed and the rest runs unscripted.
   [[nodiscard]] Recording recording(const scenario::Scenario& of, const WorldOptions& options,
                                     bool until_healing) const;
   [[nodiscard]] bool saw_healing() const { return before_healing_ != SIZE_MAX; }
-  /// Steps that drop all datagrams that still wait. Without them, the healing delivers those that
-  /// the run has lost.
+  /// Returns steps that drop all undelivered datagrams. Without them, healing would deliver
+  /// messages that the original run lost.
   [[nodiscard]] std::vector<scenario::Step> losses() const;
 
  private:
@@ -84,20 +85,21 @@ class Recorder final : public scenario::Watcher {
 
   Reads reads_;
   std::vector<Recorded> steps_;
-  std::map<Sent, std::size_t> delivered_;  // the last step that delivered a copy of it
-  std::map<Sent, u64> ordinals_;           // its number among those of its kind on its link
-  /// By event: the receivers and bytes of the frames that it sent. A bit may flip on the way.
+  std::map<Sent, std::size_t> delivered_;  // the last step that delivered each message
+  std::map<Sent, u64> ordinals_;           // each message's sequence number, per link and type
+  /// The receivers and bytes of the frames that each event sent, to identify bit flips in transit.
   std::map<EventId, std::vector<std::pair<NodeId, std::vector<std::byte>>>> frames_;
-  std::map<u64, OperationId> asked_on_;  // by connection: its last operation
-  /// By the event that finished a read: the event that led to it, directly or through other reads.
+  std::map<u64, OperationId> asked_on_;  // the last operation on each connection
+  /// Maps a read's completion event to the event that started its chain of reads.
   std::map<EventId, EventId> asked_by_;
   struct Asked {
     bitcask::DiskReadId id;
     bitcask::FileId file;
     u64 offset = 0;
   };
-  std::map<NodeId, std::vector<Asked>> asked_;  // reads that are under way, the oldest first
-  std::map<std::tuple<NodeId, NodeId, std::string>, u64> counts_;  // by sender, receiver and kind
+  std::map<NodeId, std::vector<Asked>> asked_;  // in-flight disk reads, oldest first
+  // Messages sent, per sender, receiver and type.
+  std::map<std::tuple<NodeId, NodeId, std::string>, u64> counts_;
   std::set<std::string> datagram_kinds_;
   std::size_t before_healing_ = SIZE_MAX;
 };

@@ -1,4 +1,4 @@
-// How a recorder turns reads into steps.
+// Records disk reads as script steps.
 #include <algorithm>
 
 #include "core/base/assert.hpp"
@@ -31,9 +31,9 @@ bool meets(const ReadFinished& read, NodeId node, const Step& blemish) {
 
 }  // namespace
 
-// Without reads by hand, a read and the reads that follow from it take no time. So damage that they
-// met must be there before the first of them is asked for: its step moves up. A read that failed
-// without such damage needs a `fail` step, which moves up too.
+// Unless reads are scripted, a chain of dependent reads completes instantly on replay. Any sector
+// fault that the chain hit must therefore exist before its first read is issued, so that step is
+// moved earlier. A read that failed for another reason gets a `fail` step, which is moved too.
 void Recorder::add_read(const World& world, const StepRecord& record, const ReadFinished& read) {
   const auto earlier = asked_by_.find(record.cause);
   const EventId asked_by = earlier == asked_by_.end() ? record.cause : earlier->second;
@@ -69,7 +69,8 @@ void Recorder::note_reads_asked(const StepRecord& record) {
   }
 }
 
-// The number of this read among those of the same place that are under way: 1 is the oldest.
+// Removes the read from the in-flight list. Returns its rank among in-flight reads of the same file
+// and offset; 1 is the oldest.
 u64 Recorder::take_asked(const StepRecord& record, const ReadFinished& read) {
   std::vector<Asked>& asked = asked_[record.node];
   u64 number = 0;
@@ -92,7 +93,7 @@ void Recorder::order_failure(const StepRecord& record, const ReadFinished& read,
   if (is_short) failure.length = record.brought;
 }
 
-// The steps between move down by one, and delivered_ is corrected for that.
+// Moves `step` ahead of the step for event `cause`, and adjusts the indexes in `delivered_`.
 void Recorder::move_before(std::size_t step, EventId cause) {
   const auto asks = std::ranges::lower_bound(steps_, cause, {}, &Recorded::event);
   const auto to = static_cast<std::size_t>(asks - steps_.begin());

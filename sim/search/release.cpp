@@ -9,26 +9,26 @@
 namespace snowflk::sim::search {
 namespace {
 
-/// The order on a disk usually matters only for a while. Before and after that the disk runs by
-/// itself.
+/// The order of a disk's operations usually matters only within some interval. Lets them complete
+/// automatically before and after it.
 void release_disk_partly(Smallest& best, u32 node) {
   constexpr u64 kFinishesMany = 8;
   constexpr std::size_t kPlacesMax = 64;
   if (count_finishes(*best, node) < kFinishesMany) return;
-  constexpr std::size_t kStepsRunMax = 32'000;  // A long schedule gets fewer places.
+  constexpr std::size_t kStepsRunMax = 32'000;  // step budget: long schedules try fewer positions
   const std::size_t places = std::clamp<std::size_t>(kStepsRunMax / best.size(), 4, kPlacesMax);
   const std::size_t stride = best.size() / places + 1;
   std::vector<Recording> later;
   for (std::size_t from = best.size(); from > stride; from -= stride) {
     later.push_back(with_disk_held_from(*best, node, from - 1));
   }
-  best.attempt_smaller("a part of a disk", std::move(later));
+  best.attempt_smaller("partly unscripted disk operations", std::move(later));
   if (best.exhausted()) return;
   std::vector<Recording> sooner;
   for (std::size_t from = 1; from < best.size(); from += stride) {
     sooner.push_back(with_disk_released_from(*best, node, from));
   }
-  best.attempt_smaller("a part of a disk", std::move(sooner));
+  best.attempt_smaller("partly unscripted disk operations", std::move(sooner));
 }
 
 bool may_lose_order(const Smallest& best) {
@@ -41,12 +41,12 @@ bool may_lose_order(const Smallest& best) {
 
 void release_reads(Smallest& best) {
   if (!has_by_hand(*best, "reads")) return;
-  best.attempt("reads that take no time", {with_reads_by_themselves(*best)});
+  best.attempt("unscripted disk reads", {with_reads_by_themselves(*best)});
 }
 
 void release_streams(Smallest& best) {
   if (!has_by_hand(*best, "streams")) return;
-  best.attempt("streams that open by themselves", {with_streams_by_themselves(*best)});
+  best.attempt("unscripted peer connections", {with_streams_by_themselves(*best)});
 }
 
 void release_disks(Smallest& best) {
@@ -77,7 +77,7 @@ void release_timers(Smallest& best) {
   best.attempt_smaller("timers", std::move(candidates));
 }
 
-// The seed decides who leads then, so this tries several.
+// Without scripted elections the seed decides who becomes leader, so try several seeds.
 bool release_everything(Smallest& best) {
   constexpr u64 kSeeds = 8;
   if (!may_lose_order(best)) return false;
@@ -102,7 +102,7 @@ void release_start(Smallest& best) {
          exact = std::max(exact * 3 / 2, exact + 2)) {
       candidates.push_back(with_free_start(*best, what, best.size() - exact));
     }
-    best.attempt_smaller("a free start", std::move(candidates));
+    best.attempt_smaller("unscripted first steps", std::move(candidates));
   }
 }
 
@@ -113,15 +113,15 @@ void release_end(Smallest& best) {
   for (std::size_t freed = best.size() * 7 / 8; freed > least; freed = freed * 2 / 3) {
     candidates.push_back(with_free_end(*best, best.size() - freed));
   }
-  best.attempt_smaller("a free end", std::move(candidates));
+  best.attempt_smaller("unscripted last steps", std::move(candidates));
 }
 
-// The compaction comes last, or shortly before: a fault may have to interrupt it.
+// Try the last few positions: a fault may have to interrupt the compaction.
 void compact_by_hand(Smallest& best) {
   constexpr u64 kPlaces = 8;
   const NodeTimes& node = best->options.node;
   if (best.size() <= kStepsFew || !node.compacts || node.compacts_on_request) return;
-  best.begin("a compaction");
+  best.begin("forced compaction");
   best.adopt_first(kPlaces, [&](u64 index) { return with_compaction(*best, best.size() - index); });
 }
 

@@ -1,34 +1,35 @@
-// The passes of the shrinker that let parts of a schedule run by themselves.
+// Shrinker passes that replace scripted events with the simulator's automatic scheduling.
 //
-// A recording names each message, deadline, read and disk operation, and each of these steps relies
-// on the ones before it. So few of them can be removed until their order is left to the world.
+// A recording scripts every message, timer, read and disk operation, and each step depends on those
+// before it. Few of them can be removed until their order is left to the simulator.
 #pragma once
 
 #include "sim/search/smallest.hpp"
 
 namespace snowflk::sim::search {
 
-/// A schedule of so many steps can be read. It stays exact, which makes the better test.
+/// A schedule of up to this many steps is readable. It stays fully scripted, which makes a better
+/// regression test.
 inline constexpr std::size_t kStepsFew = 40;
 
 void release_reads(Smallest& best);
 void release_streams(Smallest& best);
-/// Lets all disks run by themselves, or else as many as possible.
+/// Lets disk operations complete automatically, on all nodes or else on as many as possible.
 void release_disks(Smallest& best);
-/// A failure that needs many deadlines, such as a spinning node, gets them from timers that run by
-/// themselves.
+/// Lets timers fire automatically. This helps with failures that need many timeouts, such as a
+/// busy-looping node.
 void release_timers(Smallest& best);
 
-// These leave a schedule of few steps as it is.
+// The following passes do nothing if the schedule has at most `kStepsFew` steps.
 
-/// Keeps only commands and faults: most failures of storage need no certain order of messages.
-/// True: the failure has survived that.
+/// Keeps only commands and faults, since most storage failures do not depend on message order.
+/// Returns true if the failure still reproduces.
 bool release_everything(Smallest& best);
-/// Often only the last messages or reads need a certain order.
+/// Unscripts a prefix of the schedule: often only the order of the last messages or reads matters.
 void release_start(Smallest& best);
-/// After the harm is done, most orders lead to the failure.
+/// Unscripts a suffix of the schedule: once the bug is triggered, most orders lead to the failure.
 void release_end(Smallest& best);
-/// Lets a `compact` take the place of the writes that fill segments.
+/// Inserts a `compact` step, so that writes that only fill segments can be removed.
 void compact_by_hand(Smallest& best);
 
 }  // namespace snowflk::sim::search

@@ -33,8 +33,8 @@ Recording without_node(Recording recording, u32 node) {
       renumber(link.from, node);
       renumber(link.to, node);
     }
-    // Frames contain node ids, so the recorded hash no longer matches. The hash 1 matches no frame,
-    // so the ordinal picks the message.
+    // Frames contain node ids, so the recorded hash is now stale. Hash 1 matches no frame, which
+    // makes the step select its message by sequence number.
     auto* message = step.args_if<scenario::MessageArgs>();
     if (message != nullptr && message->frame != 0) message->frame = 1;
   }
@@ -58,7 +58,7 @@ bool is_between(const Step& step, const scenario::LinkRef& link) {
   return other == link || (other.from == link.to && other.to == link.from);
 }
 
-/// The verb, and what it is about. The second may be empty.
+/// Returns the step's verb, and its command name or message type (empty if it has neither).
 std::array<std::string_view, 2> kinds_of(const Step& step) {
   if (step.verb == Verb::propose) {
     return {name_of(step.verb), step.args<RequestArgs>().command.front()};
@@ -129,7 +129,7 @@ std::vector<Recording> smaller_clusters(const Recording& recording) {
   if (recording.scenario.nodes <= 1) return smaller;
   const u32 nodes = recording.scenario.nodes;
   for (u32 node = nodes; node >= 1; --node) smaller.push_back(without_node(recording, node));
-  // With an odd number of nodes, a majority becomes smaller only without two of them.
+  // In an odd-sized cluster, the quorum only shrinks when two nodes are removed.
   for (u32 second = nodes; nodes > 2 && second >= 2; --second) {
     for (u32 first = second - 1; first >= 1; --first) {
       smaller.push_back(without_node(without_node(recording, second), first));

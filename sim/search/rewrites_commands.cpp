@@ -1,4 +1,4 @@
-// The changes of rewrites.hpp to the commands of clients.
+// Shrinker rewrites of client commands; see rewrites.hpp.
 #include <algorithm>
 #include <charconv>
 #include <set>
@@ -15,21 +15,22 @@ bool is_numeral(const std::string& word) {
   return !word.empty() && word.find_first_not_of("-0123456789") == std::string::npos;
 }
 
-/// Each word is replaced only by an earlier one of this order, so the replacing ends.
+/// Orders strings by length, then lexicographically. An argument is only replaced by a smaller one,
+/// which guarantees termination.
 struct Simpler {
   bool operator()(const std::string& a, const std::string& b) const {
     return a.size() != b.size() ? a.size() < b.size() : a < b;
   }
 };
 
-/// The arguments of an operator's command name nodes and directories, so they must stay.
+/// Excludes admin commands, whose arguments identify nodes and directories and must not change.
 bool is_of_client(const scenario::Step& step) {
   if (step.verb != scenario::Verb::propose) return false;
   const std::string& name = step.args<RequestArgs>().command.front();
   return !name.starts_with("RAFT.") && !name.starts_with("raft.");
 }
 
-/// How many words stand before the command of a call in a session.
+/// Returns the number of leading words that wrap the command in a session call, or 0.
 std::size_t wrapping_of(const std::vector<std::string>& words) {
   return words.size() - kv::without_session(scenario::byte_views(words)).size();
 }
@@ -47,7 +48,8 @@ void for_each_argument(Script& script, const Visit& visit) {
 
 Recording with_short_words(Recording recording, std::size_t from, std::size_t to,
                            std::size_t bytes) {
-  constexpr std::size_t kNameBytesMax = 20;  // of an option, a number, or a part of a transaction
+  // shorter words may be options, numbers or command names
+  constexpr std::size_t kNameBytesMax = 20;
   const kv::Service& service = kv::service_of(recording.options.type);
   for (scenario::Step& step : std::span{recording.scenario.script}.subspan(from, to - from)) {
     if (!is_of_client(step)) continue;
@@ -105,7 +107,7 @@ std::optional<Recording> without_write_before_tokens(const Recording& recording,
 }
 
 std::vector<Recording> simpler_arguments(const Recording& recording) {
-  constexpr std::size_t kWordsMax = 24;  // the number of pairs grows with the square
+  constexpr std::size_t kWordsMax = 24;  // the number of candidates is quadratic in this
   std::set<std::string, Simpler> words;
   for_each_argument(recording.scenario.script, [&](const std::string& one) { words.insert(one); });
   if (words.size() > kWordsMax) return {};

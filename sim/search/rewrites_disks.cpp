@@ -24,8 +24,8 @@ std::size_t last_done_before(const std::vector<Step>& script, std::size_t crash,
   return 0;
 }
 
-/// The step that replaces a failed `finish` when the disk works by itself: the disk is full from
-/// then on, or the next write fails. That need not be the same operation: the node halts after any.
+/// Converts a failed `finish` step for an unscripted disk: either the disk becomes full, or its
+/// next write fails. That may be a different operation, but any write failure halts the node.
 Step as_order(const Step& finish) {
   Step order = finish;
   const bool full = finish.args<FinishArgs>().error == name_of(bitcask::DiskError::no_space);
@@ -58,7 +58,7 @@ std::size_t finishes_from(const std::vector<Step>& script, std::size_t at) {
   return end - at;
 }
 
-/// One step for the `count` `finish` steps from `at` on.
+/// Merges the `count` `finish` steps that start at `at` into one.
 Step one_finish(const std::vector<Step>& before, std::size_t at, std::size_t count) {
   Step all = before[at];
   auto& args = all.args<FinishArgs>();
@@ -75,7 +75,7 @@ Step one_finish(const std::vector<Step>& before, std::size_t at, std::size_t cou
 Recording with_disk_by_itself(const Recording& recording, u32 node, bool holds) {
   Recording changed = recording;
   const std::vector<Step>& before = recording.scenario.script;
-  std::vector<std::vector<Step>> inserted(before.size() + 1);  // before each step
+  std::vector<std::vector<Step>> inserted(before.size() + 1);  // steps to insert at each position
   inserted[0].push_back(step_of(Verb::release_disk, node, VirtualTime{}));
   for (std::size_t at = 0; holds && at < before.size(); ++at) {
     if (!is_end(before[at].verb) || !is_at(before[at], before[at].verb, node)) continue;

@@ -23,7 +23,7 @@ std::vector<Recording> quieter_worlds(const Recording& recording) {
 
 std::vector<Recording> quieter_nodes(const Recording& recording) {
   const WorldOptions quiet = scenario::quiet_options(recording.scenario);
-  std::vector<Recording> quieter{recording};  // the times of elections change together
+  std::vector<Recording> quieter{recording};  // election and heartbeat timing must change together
   NodeTimes& timed = quieter[0].options.node;
   timed.election_timeout_min = quiet.node.election_timeout_min;
   timed.election_timeout_max = quiet.node.election_timeout_max;

@@ -1,4 +1,4 @@
-// Rewrites that change what a schedule drives by hand.
+// Shrinker rewrites that switch events from scripted to automatic scheduling.
 #include <algorithm>
 #include <array>
 #include <iterator>
@@ -27,7 +27,7 @@ bool holds_disk(const Recording& recording, u32 node, std::size_t before) {
   return held;
 }
 
-/// What is by hand before step `before`.
+/// Returns the kinds of event that are scripted just before step `before`.
 std::vector<std::string> by_hand_at(const Recording& recording, std::size_t before) {
   std::vector<std::string> words = recording.scenario.by_hand;
   for (const Step& step : std::span{recording.scenario.script}.first(before)) {
@@ -36,8 +36,8 @@ std::vector<std::string> by_hand_at(const Recording& recording, std::size_t befo
   return words;
 }
 
-/// From step `at` on, `words` are by hand. That verb holds all disks or none, so further steps
-/// leave each disk as it was.
+/// Inserts a `by_hand` step at `at` that makes the event kinds in `words` scripted. That verb holds
+/// all disks or none, so extra `release_disk` steps preserve each disk's mode.
 void insert_by_hand(Recording& recording, std::size_t at, std::vector<std::string> words) {
   auto& script = recording.scenario.script;
   std::vector<Step> steps{Step{Verb::by_hand}};

@@ -25,8 +25,10 @@ class Shrinker {
     each(&Shrinker::unify_versions, &Shrinker::simplify_clients, &Shrinker::shorten_words);
     release_all();
     for (const std::size_t smallest : {64U, 8U, 1U}) {
-      // An exact schedule makes the better test, so it stays while it shrinks well.
-      if (size() > smallest * 20 + 80) release_order();
+      // A fully scripted schedule makes a better test, so keep it while it shrinks well.
+      constexpr std::size_t kScriptedChunksMax = 20;
+      constexpr std::size_t kScriptedStepsSlack = 80;
+      if (size() > smallest * kScriptedChunksMax + kScriptedStepsSlack) release_order();
       drop_steps(smallest);
       each(&Shrinker::finish_all);
       if (smallest <= 8) each(&Shrinker::coarsen);
@@ -55,13 +57,13 @@ class Shrinker {
   [[nodiscard]] std::size_t size() const { return best_.size(); }
   [[nodiscard]] bool exhausted() const { return best_.exhausted(); }
 
-  /// Adopts `candidate` if there is one and it fails alike.
+  /// Adopts `candidate` if it is set and reproduces the failure.
   bool offer(const std::optional<Recording>& candidate) {
     return candidate && best_.adopt_first(1, [&](u64) { return *candidate; });
   }
 
-  /// Runs these passes, and skips the rest once the search has ended: for a long schedule, even
-  /// making the candidates of a pass takes long.
+  /// Runs the passes in order until the search ends. The rest are skipped because, for a long
+  /// schedule, even generating their candidates is slow.
   template <class... Pass>
   void each(Pass... passes) {
     ((exhausted() ? void() : run_pass(passes)), ...);
@@ -76,7 +78,7 @@ class Shrinker {
     each(release_reads, &Shrinker::loosen_reads, &Shrinker::shrink_caches, release_streams,
          release_disks, release_timers);
   }
-  /// True: the schedule has become shorter.
+  /// Tries to leave the event order to the simulator. Returns true if the schedule got shorter.
   bool release_order() {
     const std::size_t before = size();
     if (before <= kStepsFew || exhausted()) return false;
@@ -84,10 +86,12 @@ class Shrinker {
     each(&Shrinker::drop_kinds, compact_by_hand, release_start, release_end);
     return size() < before;
   }
-  void quieten_world() { best_.attempt("options as in a quiet world", quieter_worlds(*best_)); }
-  void drop_under_way() { best_.attempt("nothing under way", {with_nothing_under_way(*best_)}); }
+  void quieten_world() { best_.attempt("default options", quieter_worlds(*best_)); }
+  void drop_under_way() {
+    best_.attempt("no disk operations in flight", {with_nothing_under_way(*best_)});
+  }
   void drop_idle_releases() {
-    best_.attempt("disks that work by themselves", {without_idle_releases(*best_)});
+    best_.attempt("unscripted disk operations", {without_idle_releases(*best_)});
   }
 
   /// Removes single steps until none can be removed.
@@ -101,15 +105,16 @@ class Shrinker {
     return Shrunk{.recording = *best_, .runs = best_.runs(), .minimal = !exhausted()};
   }
 
-  /// A failure may need no request at all, or no message of some type. Chunks find that slowly.
+  /// Removes all steps of one kind at a time. A failure may need no requests, or no messages of
+  /// some type, which removing chunks discovers only slowly.
   void drop_kinds() {
-    best_.begin("kinds of steps");
+    best_.begin("removing steps by kind");
     for (const std::string& kind : kinds_of_steps(*best_)) {
       best_.adopt_first(1, [&](u64) { return without_kind(*best_, kind); });
     }
   }
 
-  /// Removes chunks of steps, from the end, in sizes that shrink down to `smallest`.
+  /// Removes chunks of steps, starting from the end, and halves the chunk size down to `smallest`.
   void drop_steps(std::size_t smallest) {
     best_.begin("fewer steps");
     std::size_t chunk = std::max(size() / 2, smallest);
@@ -135,11 +140,10 @@ class Shrinker {
     }
   }
 
-  /// Between two steps that are neither a message nor a request, who received what matters more
-  /// than when. So this coarsens the whole schedule, then its halves, and so on. True: something
-  /// became coarser.
+  /// Merges or drops consecutive deliveries and requests, where who receives what matters more than
+  /// when. Tries the whole schedule, then its halves, and so on. Returns true if it got shorter.
   bool coarsen() {
-    best_.begin("coarser steps");
+    best_.begin("merging message deliveries");
     const std::size_t before = size();
     for (std::size_t parts = 1; parts <= 2 * turns(*best_).size() && !exhausted(); parts *= 2) {
       for (std::size_t part = 0; part < parts && !exhausted(); ++part) coarsen_part(part, parts);
@@ -153,14 +157,14 @@ class Shrinker {
       const std::size_t from = at[(at.size() - 1) * part / parts];
       const std::size_t to = at[(at.size() - 1) * (part + 1) / parts];
       if (from >= to) return;
-      goes_on = best_.attempt("coarser steps", coarser_within(*best_, from, to));
+      goes_on = best_.attempt("merging message deliveries", coarser_within(*best_, from, to));
     }
   }
 
-  /// Steps that only make sense together often stand together, such as a request and the disk
-  /// operations for it. Removes such groups. True: some were removed.
+  /// Removes short sliding windows of steps, since steps that depend on each other are often
+  /// adjacent, such as a request and its disk operations. Returns true if any were removed.
   bool drop_windows() {
-    best_.begin("groups of steps");
+    best_.begin("removing adjacent steps");
     const std::size_t before = size();
     for (const std::size_t width : {2U, 3U, 4U, 6U}) {
       std::size_t end = size();
@@ -176,10 +180,10 @@ class Shrinker {
     return size() < before;
   }
 
-  /// Removes two steps that only make sense together. True: some were removed.
+  /// Removes pairs of steps that can only be removed together. Returns true if any were.
   bool drop_pairs() {
-    best_.begin("pairs of steps");
-    constexpr std::size_t kStepsMax = 160;  // the number of pairs grows with the square
+    best_.begin("removing pairs of steps");
+    constexpr std::size_t kStepsMax = 160;  // the number of pairs is quadratic in this
     if (size() > kStepsMax) return false;
     const std::size_t before = size();
     while (!exhausted()) {
@@ -198,26 +202,26 @@ class Shrinker {
   void unify_versions() {
     if (best_->scenario.versions.empty() && count_steps(*best_, Verb::upgrade) == 0) return;
     const Recording plain = without_upgrades(*best_);
-    best_.attempt("one version",
+    best_.attempt("one version on all nodes",
                   {without_starting_versions(plain), plain, without_starting_versions(*best_)});
   }
 
   /// Completes consecutive disk operations in one step: everywhere, or else wherever possible.
-  /// True: something became shorter.
+  /// Returns true if the schedule got shorter.
   bool finish_all() {
-    best_.begin("disks at once");
+    best_.begin("merging disk steps");
     const std::size_t before = size();
-    best_.attempt_smaller("disks at once", {with_all_finished(*best_)});
-    constexpr std::size_t kStepsMax = 500;  // Each place costs a run.
+    best_.attempt_smaller("merging disk steps", {with_all_finished(*best_)});
+    constexpr std::size_t kStepsMax = 500;  // Each position costs one run.
     for (std::size_t at = 0; at < size() && size() <= kStepsMax && !exhausted(); ++at) {
       offer(with_finishes_at(*best_, at));
     }
     return size() < before;
   }
 
-  /// A crash may leave open which operations it interrupts, if that does not matter.
+  /// Removes from crash steps the detail of which disk queues were busy, where it does not matter.
   void shorten_crashes() {
-    best_.begin("operations under way at a crash");
+    best_.begin("simpler crashes");
     for (std::size_t at = size(); at > 0 && !exhausted(); --at) {
       if (at > size() || !is_end(best_->scenario.script[at - 1].verb)) continue;
       if (best_->scenario.script[at - 1].args<CrashArgs>().in_flight_lane.empty()) continue;
@@ -232,23 +236,24 @@ class Shrinker {
     }
   }
 
-  /// Makes the words of all requests as short as possible. With one byte, different keys become
-  /// equal, so a few bytes are tried next.
+  /// Shortens the keys and values of all requests. One byte can make distinct keys collide, so a
+  /// few bytes are tried next.
   void shorten_words() {
     const Recording split = with_an_entry_a_message(*best_);
-    best_.attempt("short words", {with_short_words(*best_, 0, size(), kWordBytesLeast),
-                                  with_short_words(*best_, 0, size(), kWordBytesShort),
-                                  with_short_words(split, 0, size(), kWordBytesLeast),
-                                  with_short_words(split, 0, size(), kWordBytesShort)});
+    best_.attempt("shorter keys and values", {with_short_words(*best_, 0, size(), kWordBytesLeast),
+                                              with_short_words(*best_, 0, size(), kWordBytesShort),
+                                              with_short_words(split, 0, size(), kWordBytesLeast),
+                                              with_short_words(split, 0, size(), kWordBytesShort)});
   }
 
-  /// The id of a session depends on all entries before it, so none of them could go.
+  /// Removes sessions and shared connections. A session id depends on all earlier log entries,
+  /// which would keep any of them from being removed.
   void simplify_clients() {
     best_.attempt("commands without sessions", {without_sessions(*best_)});
     best_.attempt("a client for each command", {with_separate_clients(*best_)});
   }
 
-  /// The token of a WATCH names an entry, so no write before it could go alone.
+  /// A WATCH token contains a log index, so removing an earlier write requires adjusting the token.
   void drop_writes_before_tokens() {
     best_.begin("fewer steps");
     for (std::size_t at = size(); at > 0 && !exhausted(); at = std::min(at - 1, size())) {
@@ -256,7 +261,8 @@ class Shrinker {
     }
   }
 
-  /// A command of a user's type may be needed only for the arguments of a later one.
+  /// Simplifies the arguments of user-defined commands. An earlier command may be needed only
+  /// because of a later one's arguments.
   void simplify_commands() {
     if (kv::service_of(best_->options.type).type() == nullptr) return;
     drop_steps(1);
@@ -273,9 +279,9 @@ class Shrinker {
     }
   }
 
-  /// Lets any read fail in place of a certain one: for all steps, or else for as many as possible.
+  /// Makes read faults hit any read instead of a specific one, in as many steps as possible.
   void loosen_reads() {
-    best_.begin("any reads");
+    best_.begin("less specific read faults");
     const auto is_certain = [](const Step& step) {
       return step.verb == Verb::fail && !step.args<scenario::FailArgs>().file.empty();
     };
@@ -288,22 +294,23 @@ class Shrinker {
     if (offer(with_a_small_cache(*best_))) shorten_words();
   }
 
-  /// Sets each number in a node's options to that of a quiet world, if the failure allows it.
+  /// Resets each node option to its default, if the failure still reproduces.
   void quieten_nodes() {
-    best_.begin("options as in a quiet world");
+    best_.begin("default options");
     for (std::size_t next = 0; !exhausted();) {
       const std::vector<Recording> quieter = quieter_nodes(*best_);
       const auto found = best_.adopt_first(quieter.size() - std::min(next, quieter.size()),
                                            [&](u64 index) { return quieter[next + index]; });
       if (!found) break;
-      // An adopted candidate leaves the list, except the first.
+      // An adopted candidate is absent from the next list, except for candidate 0, which is always
+      // there.
       next += next + *found == 0 ? 1 : *found;
     }
   }
 
-  /// Makes the words of single requests short, one after another.
+  /// Shortens keys and values one request at a time.
   void shorten_words_of_each() {
-    best_.begin("short words");
+    best_.begin("shorter keys and values");
     for (std::size_t at = size(); at > 0 && !exhausted(); --at) {
       for (const std::size_t bytes : {kWordBytesLeast, kWordBytesShort}) {
         const auto* request = best_->scenario.script[at - 1].args_if<RequestArgs>();
@@ -333,7 +340,7 @@ class Shrinker {
     rewrite_all_or_each(without_waits, waits);
   }
 
-  /// Makes the script plainer in ways that need not remove a step. True: something changed.
+  /// Simplifies the script in ways that need not remove steps. Returns true if anything changed.
   bool tidy() {
     best_.begin("exchanges");
     const std::size_t before = size();

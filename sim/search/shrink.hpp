@@ -1,12 +1,13 @@
-// Makes a failing recording small: it looks for the fewest nodes, steps and differences from a
-// quiet world that still fail in the same way.
+// Test case minimization: searches for the fewest nodes, steps and non-default options that still
+// reproduce a failure.
 //
-// It begins with delta debugging over the steps of the schedule (Zeller and Hildebrandt,
-// "Simplifying and Isolating Failure-Inducing Input"). Then it makes changes that help a reader:
-// disks that run by themselves, fewer nodes, no waits, one exchange in place of its single
-// messages. Each change is kept only if the run still fails like the first. The budget counts runs,
-// not seconds, and the first successful candidate in order wins. So the result is the same on every
-// machine and with any number of jobs.
+// It starts with delta debugging over the schedule's steps (Zeller and Hildebrandt, "Simplifying
+// and Isolating Failure-Inducing Input"). It then simplifies for readability: unscripted disks,
+// fewer nodes, no waits, one `exchange` step instead of individual deliveries. A change is kept
+// only if the run still fails in the same way.
+//
+// The budget counts runs rather than seconds, and the first successful candidate in a fixed order
+// wins, so the result is the same on every machine and for any number of jobs.
 #pragma once
 
 #include <functional>
@@ -24,7 +25,7 @@ struct ShrinkOptions {
 struct Shrunk {
   Recording recording;
   u64 runs = 0;
-  bool minimal = false;  // no single step can be removed; false: stopped before that
+  bool minimal = false;  // no single step can be removed; false if the search stopped early
 };
 
 /// If the search is stopped, the smallest recording so far is the result.

@@ -19,7 +19,8 @@ void erase_items(scenario::Value& value, std::size_t from, std::size_t to) {
   if (!value.keys.empty()) erase(value.keys);
 }
 
-/// Removes parts of the file, and reads it again. So a step stays while another one uses its name.
+/// Removes parts of the scenario file and reparses it, so a step is kept while another refers to a
+/// name that it defines.
 class FileShrinker {
  public:
   FileShrinker(Recording recording, const Failure& failure, const ShrinkOptions& options,
@@ -46,7 +47,7 @@ class FileShrinker {
     return value == nullptr ? 0 : value->items.size();
   }
 
-  /// Nothing if the rest is no scenario.
+  /// Removes items [from, to) of the member `key`. Returns nullopt if the result does not parse.
   [[nodiscard]] std::optional<Recording> without_items(std::string_view key, std::size_t from,
                                                        std::size_t to) const {
     scenario::Scenario less = best_.scenario;
@@ -61,7 +62,7 @@ class FileShrinker {
     return Recording{.scenario = *std::move(read), .options = options};
   }
 
-  /// Removes chunks of the member `key`, from its end. True: some were removed.
+  /// Removes chunks of the member `key`, starting from the end. Returns true if any were removed.
   bool drop(std::string_view key, std::size_t chunk) {
     const std::size_t before = size_of(key);
     for (std::size_t end = before; end > 0 && !exhausted(); end -= std::min(chunk, end)) {

@@ -1,8 +1,9 @@
-// Shrinks a scenario that fails by a claim of its own: an `expect` or an `until`. It also shrinks
-// a script whose run cannot be recorded.
+// Shrinks a scenario that fails one of its own expectations (an `expect` or an `until`), or whose
+// run cannot be recorded as a schedule.
 //
-// A schedule has neither the names nor the claims of a script, so it cannot fail in this way. The
-// scenario keeps its form, and loses the faults, steps and claims that the failure does not need.
+// A recorded schedule has neither the script's names nor its expectations, so it cannot reproduce
+// such a failure. Instead, this edits the scenario itself, removing the faults, steps and
+// expectations that the failure does not need.
 #pragma once
 
 #include "sim/search/shrink.hpp"
@@ -10,14 +11,15 @@
 namespace snowflk::sim::search {
 
 bool is_of_claim(const Failure& failure);
-/// Where the claim stands in its file: "$.script[3] (line 7)". REQUIRES: is_of_claim(failure).
+/// Returns the failed expectation's location, such as "$.script[3] (line 7)". REQUIRES:
+/// `is_of_claim(failure)`.
 std::string place_of_claim(const Failure& failure);
 
-/// In a scenario with a script, a claim must go on finding the same: nearly every claim fails
-/// somehow once the steps before it are gone.
+/// For a failed expectation in a scripted scenario, makes `failure` match only the same message.
+/// Almost any expectation fails in some way once the steps before it are removed.
 Failure with_finding(Failure failure, const scenario::Scenario& scenario);
 
-/// The result is for scenario::write_world().
+/// Write the result with scenario::write_world().
 /// REQUIRES: `original` fails like `failure`.
 Shrunk shrink_script(const Recording& original, Failure failure, const ShrinkOptions& options,
                      Effort& effort);

@@ -11,15 +11,15 @@
 namespace snowflk::sim::search {
 namespace {
 
-/// Clocks that are not synchronized would add an error.
+/// Resets the clock options but keeps `synchronized`, since clearing it would add clock error.
 void reset_clocks(WorldOptions& options) {
   const bool synchronized = options.clock.synchronized;
   options.clock = ClockOptions{};
   options.clock.synchronized = synchronized;
 }
 
-/// From the last to the first: the newest classes of faults make the schedules that are hardest to
-/// read, so they are switched off first.
+/// Adds a group's fault options in reverse order. The newest fault classes produce the least
+/// readable schedules, so they are disabled first.
 template <class Group>
 void add_fields(Group WorldOptions::* group, std::vector<Disturbance>& all) {
   const auto first = std::ssize(all);
@@ -38,7 +38,7 @@ std::vector<Disturbance> all_disturbances() {
   all.push_back({"power_trials", [](WorldOptions& options) { options.node.power_trials_ppm = 0; }});
   all.push_back(
       {"connection_trial", [](WorldOptions& options) { options.node.connection_trial = false; }});
-  // Before the faults: a schedule that relies on a full disk needs long words.
+  // Disk options go first: a schedule that depends on a full disk needs long values.
   add_fields(&WorldOptions::disk, all);
   add_fields(&WorldOptions::faults, all);
   all.push_back({"network", [](WorldOptions& options) { options.network = NetworkOptions{}; }});
@@ -58,7 +58,8 @@ bool equal(const T& a, const T& b) {
   }
 }
 
-/// As without(), but the nodes get the defaults of the scenario's form, and so keep its release.
+/// Like without(), but node options reset to the defaults of the scenario's format version `form`,
+/// which preserves the release that the nodes run.
 std::optional<WorldOptions> without_in_form(const scenario::Scenario& file,
                                             const WorldOptions& options, const Disturbance& gone) {
   const NodeTimes defaults = scenario::node_defaults(file);
@@ -90,7 +91,7 @@ WorldOptions simpler_options(const scenario::Scenario& scenario, const WorldOpti
   WorldOptions best = options;
   const std::span<const Disturbance> all = disturbances();
   for (std::size_t next = 0; next < all.size();) {
-    std::vector<std::size_t> on;  // of `all`, from `next`
+    std::vector<std::size_t> on;  // indexes into `all` of the remaining enabled fault sources
     std::vector<WorldOptions> simpler;
     for (std::size_t at = next; at < all.size(); ++at) {
       if (auto quieter = without_in_form(scenario, best, all[at])) {

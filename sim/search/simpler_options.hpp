@@ -1,4 +1,4 @@
-// Finds which drawn faults a failure needs: runs the same seed with classes of faults switched off.
+// Finds which random faults a failure needs, by rerunning the seed with fault classes disabled.
 #pragma once
 
 #include <functional>
@@ -10,19 +10,19 @@
 
 namespace snowflk::sim::search {
 
-/// Something that disturbs a world, and how to switch it off: an option that brings faults, or all
-/// options of the network, the nodes or the clocks. Each class of faults has its own random
-/// streams, so switching one off does not change what the others draw.
+/// A source of faults that can be disabled: a single fault option, or all network, node or clock
+/// options. Each fault class has its own random streams, so disabling one does not change the
+/// random choices of the others.
 struct Disturbance {
-  std::string_view name;  // "loss", "pause": as reports of runs name it
+  std::string_view name;  // as shown in run reports, such as "loss" or "pause"
   std::function<void(WorldOptions&)> switch_off;
 };
 std::span<const Disturbance> disturbances();
 
-/// `options` with `gone` switched off; nothing if it was off before.
+/// Returns `options` with `gone` disabled, or nullopt if it already was.
 std::optional<WorldOptions> without(const WorldOptions& options, const Disturbance& gone);
 
-/// `options` with as many disturbances off as possible, so that the run still fails like `failure`.
+/// Disables as many fault sources as possible while the run still reproduces `failure`.
 WorldOptions simpler_options(const scenario::Scenario& scenario, const WorldOptions& options,
                              const Failure& failure, Effort& effort);
 

@@ -12,13 +12,13 @@ namespace snowflk::sim::search {
 namespace {
 
 constexpr u64 kSeedsPerQuickCut = 3;
-constexpr u64 kCutEvents = 60'000;  // of all seeds of a cut, so a long world gets fewer
+constexpr u64 kCutEvents = 60'000;  // event budget per reduction; long runs try fewer seeds
 constexpr int kRoundsMax = 3;
-constexpr u64 kStepsShort = 400;  // Delta debugging does well from here on.
+constexpr u64 kStepsShort = 400;  // short enough for delta debugging to work well
 constexpr u64 kVariantsAtOnce = 16;
 constexpr u64 kVariantsWithoutGain = 600;
-constexpr u64 kVariantEvents = 1'500'000;  // of all variants together
-constexpr u64 kTrialEvents = 4'000;        // about what the trials at rest add to a run
+constexpr u64 kVariantEvents = 1'500'000;  // event budget for all variants together
+constexpr u64 kTrialEvents = 4'000;        // approximate cost of the end-of-run probes
 constexpr Duration kInPlaceOfTrial = seconds(5);
 
 class WorldShrinker {
@@ -27,7 +27,8 @@ class WorldShrinker {
                 Effort& effort)
       : scenario_(scenario), failure_(failure), runs_max_(runs_max), effort_(effort) {}
 
-  /// False: `best` has not changed.
+  /// Applies each reduction repeatedly while the failure reproduces. Returns true if `best`
+  /// changed.
   bool cut(WorldOptions& best, u64 seeds_max) {
     bool changed = false;
     for (const Cut make_smaller : world_cuts()) {
@@ -40,8 +41,8 @@ class WorldShrinker {
     return changed;
   }
 
-  /// The faults go on during the trial of connections, so it can find any failure. But no schedule
-  /// holds its events. This looks for the same failure in a longer run without the trial.
+  /// Faults continue during the connection probe, so any failure can occur there, but its events
+  /// cannot be recorded. Looks for the same failure in a longer run without the probe.
   void leave_connection_trial(WorldOptions& best) {
     WorldOptions next = best;
     next.chaos = best.chaos + kInPlaceOfTrial;
@@ -58,10 +59,10 @@ class WorldShrinker {
     }
   }
 
-  /// Looks for a variant of `best` that fails after fewer steps, and goes on from it. The budget
-  /// counts events, so a short world gets more tries.
+  /// Repeatedly replaces `best` with a random variant that fails in fewer steps. The budget counts
+  /// events, so short runs get more attempts.
   void hasten(WorldOptions& best) {
-    // A script and the deviations of a scenario name times and events of this world.
+    // Scripts, forks and crash points refer to times and events of this exact run.
     if (seeds_allowed() == 1 || !scenario_.script.empty()) return;
     u64 steps = end_at_failure(best);
     const u64 events_before = effort_.events;
@@ -92,14 +93,15 @@ class WorldShrinker {
   [[nodiscard]] u64 runs_left() const { return runs_max_ - std::min(runs_max_, effort_.runs); }
 
  private:
-  /// Forks and crash points name events of one run, and so belong to its seed.
+  /// Forks and crash points refer to events of one run, so they rule out trying other seeds.
   [[nodiscard]] u64 seeds_allowed() const {
     const scenario::Deviations& deviations = scenario_.deviations;
     if (!deviations.forks.empty() || deviations.crash_point) return 1;
     return scenario_.system().tuning().seeds_per_cut;
   }
 
-  /// Lets the faults of `world` end when it fails. Returns the steps up to then, or to the healing.
+  /// Ends the fault injection phase at the time of the failure. Returns the number of steps up to
+  /// the failure, or up to the end of that phase.
   u64 end_at_failure(WorldOptions& world) {
     scenario::Scenario unhealed = scenario_;
     unhealed.heal = false;
@@ -114,7 +116,7 @@ class WorldShrinker {
   }
 
   bool take(const WorldOptions& next, u64 seeds, WorldOptions& best) {
-    // A script may name any node of the cluster.
+    // A script may refer to any node, so its cluster size must not change.
     if (invalid(next) || (next.nodes != best.nodes && !scenario_.script.empty())) return false;
     const auto make = [&](u64 index) {
       Recording tried{.scenario = scenario_, .options = next};
@@ -134,21 +136,21 @@ class WorldShrinker {
   const Failure& failure_;
   u64 runs_max_;
   Effort& effort_;
-  u64 cost_ = 0;  // the mean events of the latest tries
+  u64 cost_ = 0;  // mean events per run in the latest attempts
 };
 
 }  // namespace
 
 WorldOptions smaller_world(const scenario::Scenario& scenario, const WorldOptions& options,
                            const Failure& failure, u64 runs_max, Effort& effort) {
-  // Most runs pass, and most of their time goes into the healing and the trials at rest.
+  // Skip healing and the end-of-run probes if possible: they dominate the cost of passing runs.
   Recording unhealed{.scenario = scenario, .options = options};
   unhealed.scenario.heal = false;
   const bool needs_healing = !try_out(unhealed, effort).failure.is_like(failure);
   const scenario::Scenario& tried = needs_healing ? scenario : unhealed.scenario;
   WorldShrinker shrinker{tried, failure, runs_max, effort};
   WorldOptions best = options;
-  // A common failure survives most cuts, and then all later runs are cheap.
+  // Try few seeds first: a frequent failure survives most reductions, which makes later runs cheap.
   effort.pass = "a smaller world";
   shrinker.cut(best, kSeedsPerQuickCut);
   for (int round = 0; round < kRoundsMax && shrinker.runs_left() != 0; ++round) {

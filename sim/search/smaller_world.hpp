@@ -1,5 +1,6 @@
-// Makes the world of a failed run smaller: fewer nodes, clients and operations, a shorter time of
-// faults, and shipped bounds. If its run is still long, it looks for a variant that fails sooner.
+// Shrinks the options of a failed run: fewer nodes, clients and operations, a shorter fault
+// injection phase, and default limits. If the run is still long, it searches for a variant that
+// fails sooner.
 //
 // A smaller world gives a shorter schedule. Where a run cannot be recorded as a schedule, the
 // smaller world is the result itself.
@@ -9,8 +10,9 @@
 
 namespace snowflk::sim::search {
 
-/// The result fails like `failure`. It may have another seed: a smaller world draws other events,
-/// so each one gets several tries. It ends when `effort` has taken `runs_max` runs.
+/// Returns smaller options that reproduce `failure`. The seed may differ: changing the options
+/// changes the run, so each candidate is tried with several seeds. Stops once `effort` has used
+/// `runs_max` runs.
 /// REQUIRES: a run with `options` fails like `failure`.
 WorldOptions smaller_world(const scenario::Scenario& scenario, const WorldOptions& options,
                            const Failure& failure, u64 runs_max, Effort& effort);

@@ -1,5 +1,5 @@
-// The smallest recording that a shrinker has found so far, and its budget of runs. A pass offers
-// candidates, and the first one that fails like the original takes its place.
+// The smallest failing recording found so far, and the shrinker's run budget. Each pass offers
+// candidates, and the first one that reproduces the failure replaces the current recording.
 #pragma once
 
 #include <optional>
@@ -12,7 +12,7 @@ namespace snowflk::sim::search {
 
 class Smallest {
  public:
-  /// Borrows all but `recording`.
+  /// All arguments except `recording` must outlive this object.
   Smallest(Recording recording, const Failure& failure, const ShrinkOptions& options,
            Effort& effort);
 
@@ -23,17 +23,16 @@ class Smallest {
   [[nodiscard]] u64 runs() const { return effort_.runs - runs_before_; }
   [[nodiscard]] bool exhausted() const { return runs() >= options_.runs_max || !effort_.goes_on(); }
 
-  /// Says what the next runs are for.
+  /// Sets the pass name shown in progress reports.
   void begin(std::string_view pass) const;
-  /// Adopts the first of `count` candidates that fails alike, and returns its index.
+  /// Adopts the first of `count` candidates that reproduces the failure, and returns its index.
   std::optional<u64> adopt_first(u64 count, const std::function<Recording(u64)>& make);
-  /// Begins a pass with these candidates. True: one was adopted.
+  /// Runs a pass over `candidates`. Returns true if one was adopted.
   bool attempt(std::string_view pass, const std::vector<Recording>& candidates);
-  /// Tries only the candidates that have fewer steps. Each of them adds a step, and may have
-  /// removed none.
+  /// Like attempt(), but skips candidates that are not shorter. For rewrites that also add steps.
   void attempt_smaller(std::string_view pass, std::vector<Recording> candidates);
-  /// Removes the steps after the failure, and those that found nothing to act on: all that they did
-  /// was wait. `trial` is a run of the recording.
+  /// Removes the steps after the failure, and skipped steps, whose only effect was their wait.
+  /// `trial` is the result of running the current recording.
   void prune(const Trial& trial);
 
  private:
@@ -43,7 +42,7 @@ class Smallest {
   const Failure& failure_;
   const ShrinkOptions& options_;
   Effort& effort_;
-  u64 runs_before_;  // what the search had spent before
+  u64 runs_before_;  // runs used before this shrinker started
 };
 
 }  // namespace snowflk::sim::search

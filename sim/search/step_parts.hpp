@@ -1,4 +1,4 @@
-// What rewrites and the shrinker ask about steps and schedules, and how they make new steps.
+// Helpers for inspecting and creating script steps, shared by the shrinker's passes.
 #pragma once
 
 #include <string_view>
@@ -19,7 +19,7 @@ inline bool is_at(const scenario::Step& step, scenario::Verb verb, u32 node) {
   return step.verb == verb && !step.nodes.empty() && step.nodes[0].number == node;
 }
 
-/// Whether the step ends the process of its nodes, or their machines.
+/// Returns true if the verb kills a node's process or cuts its power.
 inline bool is_end(scenario::Verb verb) {
   using scenario::Verb;
   return verb == Verb::crash || verb == Verb::power_cut || verb == Verb::upgrade;
@@ -36,14 +36,14 @@ inline std::string_view message_type(const scenario::Step& step) {
   return message == nullptr ? std::string_view{} : message->type;
 }
 
-/// Whether the step names `node`, also as an end of a link.
+/// Returns true if the step refers to `node`, directly or as an endpoint of a link.
 bool touches(const scenario::Step& step, u32 node);
 
-/// The number of disk operations of `node` that the schedule completes by hand.
+/// The number of steps that complete a disk operation of `node`.
 u64 count_finishes(const Recording& recording, u32 node);
 u64 count_steps(const Recording& recording, scenario::Verb verb);
 bool drives_disks(const Recording& recording);
-/// Whether the schedule drives `what` by hand from the beginning.
+/// Returns true if events of the kind `what`, such as "reads", are scripted from the start.
 bool has_by_hand(const Recording& recording, std::string_view what);
 
 /// The positions of all steps other than deliveries and requests, and both ends of the schedule.

@@ -12,7 +12,7 @@ namespace {
 
 using scenario::RunResult;
 
-/// The Trial that a worker sends to its parent.
+/// Serializes a run's result for a worker to send to its parent.
 std::string encode(const RunResult& result) {
   const Violation violation = result.violation.value_or(Violation{});
   const Failure failure{.property = violation.property,
@@ -27,8 +27,8 @@ Trial trial_of(const SeedResult& result) {
   if (result.status == RunStatus::finished) return unpack<Trial>(result.text);
   Trial trial;
   if (result.status == RunStatus::assertion) {
-    // The place of an assertion changes with the code, so the expression alone is the property.
-    // Further lines have values, which change as a run shrinks.
+    // Identify an assertion by its expression alone. Its source location changes with the code, and
+    // the values on later lines change as the run shrinks.
     const std::string first_line = result.text.substr(0, result.text.find('\n'));
     const std::string expression = first_line.substr(0, first_line.rfind(" ("));
     trial.failure = {.property = "assertion: " + expression, .sentence = result.text};
@@ -68,7 +68,8 @@ Trial one(const Run& run, Effort& effort) {
 
 }  // namespace
 
-// Each worker would start the program anew, which takes longer than many short runs.
+// With external node programs, the first runs stay in this process: each worker would have to start
+// the program again, which takes longer than many short runs.
 void Effort::run_each(u64 count, const std::function<std::string(u64)>& work,
                       const std::function<bool(const SeedResult&)>& take) {
   constexpr u64 kRunsWorthWorkers = 50;
@@ -87,7 +88,7 @@ void Effort::run_each(u64 count, const std::function<std::string(u64)>& work,
 }
 
 bool UntilStopped::goes_on() const {
-  constexpr u64 kAskEvery = 1024;  // events, which take about a millisecond
+  constexpr u64 kAskEvery = 1024;  // events between polls; about a millisecond
   events_ += 1;
   return events_ % kAskEvery != 0 || effort_->goes_on();
 }

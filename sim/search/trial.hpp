@@ -1,8 +1,8 @@
-// Runs recordings in worker processes and compares how they fail. An assertion or a crash is a
-// result too.
+// Runs recordings in worker processes, so that a failed assertion or a crash is an ordinary result,
+// and compares their failures.
 //
-// Owns what "fails in the same way" means: the same check has found something, or the same
-// assertion has failed.
+// This file defines "fails in the same way": the same property is violated, or the same assertion
+// fails.
 #pragma once
 
 #include <functional>
@@ -19,17 +19,18 @@ namespace snowflk::sim::search {
 
 /// How a run failed.
 struct Failure {
-  std::string property;  // of a check; "assertion: EXPRESSION"; "crash: SIGNAL"; empty: it passed
-  ViolationKind kind = ViolationKind::safety;  // of a check; safety for the others
-  std::string sentence;
-  std::string rule = {};       // the broken rule, if the check covers several
-  std::string finding = {};    // if set, a failure is like this one only if its sentence ends so
-  bool exceeds_model = false;  // as in RunResult
+  // The violated property, "assertion: EXPRESSION" or "crash: SIGNAL". Empty if the run passed.
+  std::string property;
+  ViolationKind kind = ViolationKind::safety;  // `safety` for assertions and crashes
+  std::string sentence;                        // the error message
+  std::string rule = {};                       // the violated rule, if the property has several
+  std::string finding = {};    // if set, a matching failure's message must end with this
+  bool exceeds_model = false;  // the run exceeded the fault model; see RunResult
 
   [[nodiscard]] bool none() const { return property.empty(); }
-  /// Whether both runs failed in the same way. A run that passed is like none, and a mistake in the
-  /// script is not like a failure of the core. Nor is a run that exceeds the fault model, unless
-  /// `other` does.
+  /// Returns true if both runs failed in the same way. A passing run matches nothing, and a script
+  /// error does not match a failure of the core. A run that exceeds the fault model matches only if
+  /// `other` exceeds it too.
   [[nodiscard]] bool is_like(const Failure& other) const {
     return !none() && property == other.property && kind == other.kind && rule == other.rule &&
            sentence.ends_with(other.finding) && (!exceeds_model || other.exceeds_model);
@@ -37,37 +38,38 @@ struct Failure {
   SNOWFLK_STATE(property, kind, sentence, rule, finding, exceeds_model);
 };
 
-/// What a run has shown.
+/// The result of running one candidate.
 struct Trial {
   Failure failure;
   u64 events = 0;  // this and the next two are 0 or empty after an assertion
   std::size_t steps_done = 0;
-  std::vector<std::size_t> passed_over;
+  std::vector<std::size_t> passed_over;  // script steps that were skipped
   SNOWFLK_STATE(failure, events, steps_done, passed_over);
 };
 
-/// The resources and the progress of a search. All parts of a search share one Effort.
+/// The settings, counters and cancellation state that all phases of a search share.
 class Effort {
  public:
   u32 jobs = 1;
-  bool twice = false;          // A run that passes is compared with a second one.
-  bool tests_program = false;  // The nodes are in another process, so a run cannot crash this one.
-  bool is_quiet = false;  // What a user's code prints on standard error in a worker is dropped.
-  u64 runs = 0;           // how many it took so far; the same with any number of jobs
-  u64 events = 0;         // of the runs that first_like() has judged
-  std::string_view pass = {};  // what it does now: "fewer steps"
-  std::size_t steps = 0;       // of the smallest schedule so far; 0: there is none yet
-  /// Asked a few times a second, also while a run goes on. Once it returns false, that run is given
-  /// up, and the search ends with what it has. May be empty.
+  bool twice = false;  // Repeat each passing run to check determinism.
+  // Nodes run as external programs, so a run cannot crash this process.
+  bool tests_program = false;
+  bool is_quiet = false;       // Discard the standard error output of user code in workers.
+  u64 runs = 0;                // runs so far; independent of the number of jobs
+  u64 events = 0;              // total events of the runs made by `first_like()`
+  std::string_view pass = {};  // name of the current pass, such as "fewer steps"
+  std::size_t steps = 0;       // length of the smallest schedule so far; 0 if none
+  /// Polled a few times per second, including during a run. Once it returns false, the run is
+  /// abandoned and the search returns its best result so far. May be empty.
   std::function<bool(const Effort&)> may_go_on = {};
 
-  /// Calls may_go_on. Once the result is false, it stays false.
+  /// Polls `may_go_on`. Once the result is false, it stays false.
   bool goes_on() {
     if (!stopped_ && may_go_on) stopped_ = !may_go_on(*this);
     return !stopped_;
   }
   [[nodiscard]] bool stopped() const { return stopped_; }
-  /// As run_seeds() for the seeds below `count`, until the search stops.
+  /// Like run_seeds() for the seeds [0, count), but returns early if the search is stopped.
   void run_each(u64 count, const std::function<std::string(u64)>& work,
                 const std::function<bool(const SeedResult&)>& take);
 
@@ -75,7 +77,7 @@ class Effort {
   bool stopped_ = false;
 };
 
-/// Ends a run in this process when the search ends.
+/// Cancels an in-process run when the search is stopped.
 class UntilStopped : public scenario::Watcher {
  public:
   explicit UntilStopped(Effort& effort) : effort_(&effort) {}
@@ -90,21 +92,21 @@ struct Found {
   u64 index = 0;
   Trial trial;
 };
-/// Runs `make(0)` to `make(count - 1)` and stops at the first, in this order, that fails like
-/// `wanted`. Returns which it was, and how it failed. Nothing if none does, if no process could be
-/// started, or if the search was stopped.
+/// Runs the candidates `make(0)` to `make(count - 1)` and returns the first, in index order, that
+/// fails like `wanted`. Returns nullopt if none does, no worker could be started, or the search was
+/// stopped.
 std::optional<Found> first_like(const Failure& wanted, u64 count,
                                 const std::function<Recording(u64)>& make, Effort& effort);
 
-/// Runs a recording once. If the search is stopped, nothing is known of the run, and it counts as
-/// passed.
+/// Runs a recording once. If the search is stopped, the run counts as passed.
 Trial try_out(const Recording& recording, Effort& effort);
 Trial try_out(const Recording& recording);
 /// Runs a scenario once, as `sim run` does.
 Trial try_out(const scenario::Scenario& scenario, u64 seed, Effort& effort);
 Trial try_out(const scenario::Scenario& scenario, u64 seed);
 
-/// The failure that a search begins with. If one run passes, this sets `effort.twice`.
+/// Reproduces the failure that a search starts from. If the run passes, sets `effort.twice` and
+/// retries, in case the failure is nondeterminism.
 Failure first_failure(const scenario::Scenario& scenario, u64 seed, Effort& effort);
 
 }  // namespace snowflk::sim::search

@@ -49,7 +49,8 @@ constexpr std::array<Cut, 10> kCuts{
     [](WorldOptions& world) { return std::exchange(world.workload.long_value_bytes, 0U) != 0; },
 };
 
-/// Switches one class off, or doubles its rate. Faults that come faster than elections add little.
+/// Disables a random fault class or doubles its rate. More than one fault per election timeout adds
+/// little, so that is the cap.
 void vary_faults(WorldOptions& world, Prng& random) {
   std::vector<Duration*> intervals;
   for (const FaultRow& row : kFaultRows) {
@@ -64,7 +65,7 @@ void vary_faults(WorldOptions& world, Prng& random) {
   }
 }
 
-/// The same faults happen in half the time, and so may the same requests.
+/// Halves the fault injection phase and doubles the fault rates, and optionally the request rate.
 void condense(WorldOptions& world, bool with_requests) {
   if (!halve(world.chaos, kChaosLeast)) return;
   for (const FaultRow& row : kFaultRows) {

@@ -1,4 +1,4 @@
-// Changes of a world's options after which a failure may come sooner.
+// Changes to a world's options that may make a failure occur sooner.
 #pragma once
 
 #include <span>
@@ -7,13 +7,13 @@
 
 namespace snowflk::sim::search {
 
-/// Returns false if it cannot change the world.
+/// Reduces one aspect of the options. Returns false if it cannot be reduced further.
 using Cut = bool (*)(WorldOptions&);
-/// Each makes one thing smaller: the time of faults, the cluster, or the work of the clients.
+/// All reductions: of the fault injection phase, the cluster size and the workload.
 std::span<const Cut> world_cuts();
 
-/// `world` with `seed`, and with a few changes that this seed draws: cuts, a class of faults off,
-/// or faults and requests more frequent. It is valid if `world` is.
+/// Returns `world` with a new seed and a few random changes: reductions, a disabled fault class, or
+/// more frequent faults and requests. The result is valid if `world` is.
 WorldOptions variant(const WorldOptions& world, u64 seed);
 
 }  // namespace snowflk::sim::search

@@ -82,7 +82,7 @@ Recording as_written(const Recording& recording, Effort& effort) {
   for (const scenario::PickedMessage& picked : result.picked) {
     say_which(script[picked.step].args<scenario::MessageArgs>(), picked);
   }
-  // A file cannot name a proposal that is gone.
+  // A `give_up` step cannot refer to a request that was removed, so keep only its wait.
   for (const std::size_t at : result.steps_passed_over) {
     if (script[at].verb != Verb::give_up) continue;
     script[at].set_verb(Verb::run);
@@ -108,13 +108,15 @@ Recording with_leaders_named(const Recording& recording, Effort& effort) {
   Recording named = recording;
   auto& script = named.scenario.script;
   if (script.size() > kStepsMax) return named;
-  effort.pass = "who leads";
+  effort.pass = "annotating elections";
   const auto leaders = leaders_after_each(recording, effort);
   if (effort.stopped()) return named;
   for (std::size_t at = 0; at < script.size(); ++at) {
     std::vector<std::string> added = leaders[at + 1];
     for (const std::string& known : leaders[at]) std::erase(added, known);
-    if (!added.empty()) script[at].note = fmt::format("With this, {}.", fmt::join(added, ", "));
+    if (!added.empty()) {
+      script[at].note = fmt::format("After this step, {}.", fmt::join(added, ", "));
+    }
   }
   return named;
 }

@@ -1,5 +1,5 @@
-// Turns a recording into a scenario file. The file says how long a step waits, not at what time it
-// comes, and finds a message by its place on its link, not by its bytes.
+// Converts a recording to a scenario file. The file uses relative waits instead of absolute times,
+// and selects messages by queue position instead of content hash.
 #pragma once
 
 #include <string>
@@ -9,19 +9,18 @@
 
 namespace snowflk::sim::search {
 
-/// The same run in the form of a file. Times become waits. A message that was known by its bytes
-/// becomes the oldest, the newest, or number N of its type on its link. This takes a run. If the
-/// search is stopped, the result may not fail any more.
+/// Converts absolute times to waits, and selects each message as the oldest, newest or Nth of its
+/// type on its link. This costs one run. If the search is stopped, the result may no longer fail.
 Recording as_written(const Recording& recording, Effort& effort);
 
-/// With round waits, if the run still fails like `failure`.
+/// Rounds the waits up to the coarsest unit that still reproduces `failure`.
 Recording with_round_waits(const Recording& recording, const Failure& failure, Effort& effort);
 
-/// With a note at each step that makes a node the leader, if there are not too many steps.
+/// Annotates each step that elects a leader, unless the script is too long.
 Recording with_leaders_named(const Recording& recording, Effort& effort);
 
-/// The text of a scenario file. Its story says how it fails (`failure`) and where it comes from
-/// (`origin`: "seed 7 of FILE").
+/// Returns the text of the scenario file. Its description gives the failure and `origin`, such as
+/// "seed 7 of FILE".
 std::string file_of(const Recording& recording, const Failure& failure, std::string_view origin);
 
 }  // namespace snowflk::sim::search

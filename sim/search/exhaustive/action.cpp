@@ -1,4 +1,4 @@
-// Which actions are possible in a world. stepper.cpp carries them out.
+// Enumerates the actions enabled in a state. stepper.cpp executes them.
 #include "sim/search/exhaustive/action.hpp"
 
 #include "core/raft/events.hpp"
@@ -6,7 +6,8 @@
 namespace snowflk::sim::exhaustive {
 namespace {
 
-/// A node that will crash decides at each change whether the change is durable by then.
+/// Returns true if the node can still crash and has synced everything so far. The search then
+/// branches on whether its next write is synced before the crash.
 bool has_choice(const SmallNode& node) { return node.crashes > 0 && node.doomed == 0; }
 
 void add(const SmallNode& node, Action action, std::vector<Action>& into) {
@@ -16,7 +17,8 @@ void add(const SmallNode& node, Action action, std::vector<Action>& into) {
   into.push_back(action);
 }
 
-/// A node asks no more voters than it needs to win. One answer is enough to learn of a newer term.
+/// Adds one election for each set of voters that may answer the pre-vote. Sets larger than a
+/// minimal quorum are skipped. Smaller ones are kept, because one reply can reveal a newer term.
 void campaigns(const SmallNode& node, u8 at, const SmallConfiguration& members,
                std::vector<Action>& into) {
   const u32 self = 1U << at;
@@ -40,7 +42,7 @@ void campaigns(const SmallNode& node, u8 at, const SmallConfiguration& members,
   }
 }
 
-/// A node that was removed never comes back. Raft itself refuses the changes that are not safe now.
+/// Adds membership changes. A removed node never rejoins. Raft itself rejects unsafe changes.
 void changes(const SmallWorld& world, u8 nodes, u8 at, std::vector<Action>& into) {
   const SmallNode& node = world.nodes[at];
   const SmallConfiguration now = configuration_of(world, nodes, at);
@@ -62,7 +64,7 @@ void actions_of_node(const SmallWorld& world, const Bounds& bounds, u8 at,
     into.push_back({.kind = ActionKind::crash_losing, .node = at});
     if (node.doomed != 0) into.push_back({.kind = ActionKind::crash_keeping, .node = at});
   }
-  // A leader whose removal is committed hands over, and takes nothing new.
+  // A leader whose removal is committed transfers leadership and accepts no new entries.
   const SmallConfiguration members = configuration_of(world, bounds.nodes, at);
   const bool takes =
       leads(node) && ((members.voting() >> at & 1U) != 0 ||
@@ -78,8 +80,8 @@ void actions_of_node(const SmallWorld& world, const Bounds& bounds, u8 at,
 void arrivals(const SmallNode& node, const SmallMessage& message, Action action,
               std::vector<Action>& into) {
   add(node, action, into);
-  // A leader ignores requests that would depose it, unless it has been without a majority for too
-  // long.
+  // A leader ignores a RequestVote with a higher term unless it has lost its quorum, so also
+  // explore stepping down first.
   if (!leads(node) || message.kind != MessageKind::request_vote) return;
   if (message.term <= node.now.term) return;
   action.steps_down = true;

@@ -1,4 +1,4 @@
-// The actions that can happen in a small world, one at a time.
+// The transitions of the model checker. Each one is a single atomic action.
 #pragma once
 
 #include <string_view>
@@ -9,9 +9,9 @@
 namespace snowflk::sim::exhaustive {
 
 enum class ActionKind : u8 {
-  campaign,       // the election timeout of `node` passes; the nodes in the mask `asked` answer it
+  campaign,       // `node` times out; the nodes in the mask `asked` answer its pre-vote
   heartbeat,      // the leader `node` sends heartbeats
-  propose,        // a client's command comes to the leader `node`
+  propose,        // the leader `node` receives a client command
   crash_losing,   // `node` crashes and loses what it has not synced
   crash_keeping,  // `node` crashes, but keeps all that it has written
   lose,           // `node` is down: the oldest message from `other` is lost
@@ -19,7 +19,8 @@ enum class ActionKind : u8 {
   drop,           // the network drops the oldest message from `other` to `node`
   duplicate,      // like deliver, but a copy stays on the link
   overtake,       // like deliver, but takes the message at `position`
-  change,         // the leader `node` moves the nodes in the mask `asked`: see changed()
+  // The leader `node` changes the membership of the nodes in the mask `asked`; see `changed()`.
+  change,
 };
 
 struct Action {
@@ -28,10 +29,10 @@ struct Action {
   u8 other = 0;
   u8 asked = 0;
   u8 position = 0;
-  bool dooms = false;       // what `node` changes now is not durable before it crashes
-  bool steps_down = false;  // first `node` steps down: it had no majority for too long
+  bool dooms = false;       // this action's writes stay unsynced until `node` crashes
+  bool steps_down = false;  // `node` first steps down, having lost its quorum
 
-  /// The action in 21 bits.
+  /// Encodes the action in 21 bits.
   [[nodiscard]] constexpr u32 packed() const {
     return static_cast<u32>(kind) | u32{node} << 4U | u32{other} << 7U | u32{asked} << 10U |
            u32{position} << 15U | u32{dooms} << 19U | u32{steps_down} << 20U;

@@ -40,7 +40,7 @@ std::optional<std::string> why_not(const Bounds& bounds) {
   }
   if (auto why = why_outside({"changes", bounds.changes, 0, kChangesMax})) return why;
   if (bounds.changes == 0 && (bounds.newcomers != 0 || !bounds.joint_changes)) {
-    return "changes: newcomers and single changes need at least one";
+    return "changes: must be at least 1 with newcomers (joining nodes) or single-server changes";
   }
   return why_outside({"newcomers", bounds.newcomers, 0, bounds.nodes - 1U});
 }

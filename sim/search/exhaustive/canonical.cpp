@@ -27,8 +27,8 @@ u64 traffic(const SmallWorld::Link& link) {
   return sum;
 }
 
-/// A hash of a node's state that does not depend on any node's name. Nodes that may be exchanged by
-/// renaming have equal signatures.
+/// Hashes a node's state independently of node ids, so that interchangeable nodes have equal
+/// signatures.
 u64 signature(const SmallWorld& world, u8 nodes, u8 id) {
   const SmallNode& node = world.nodes[id];
   u64 sum = 0;
@@ -46,14 +46,14 @@ u64 signature(const SmallWorld& world, u8 nodes, u8 id) {
   add(in);
   add(out);
   if (world.newcomers == 0) return sum;
-  // Founders keep the first places: no renaming makes one a newcomer.
+  // Sort initial members first, so that no permutation swaps one with a joining node.
   return sum >> 1U | u64{id >= nodes - world.newcomers} << 63U;
 }
 
 using Signatures = std::array<u64, kNodesMax>;
 
-/// The next order with ascending signatures. Nodes with equal signatures go through all their
-/// permutations.
+/// Advances to the next ordering with ascending signatures, by permuting nodes whose signatures are
+/// equal. Returns false after the last one.
 bool next_order(Order& order, u8 nodes, const Signatures& signatures) {
   const auto end = order.begin() + nodes;
   for (auto from = order.begin(); from != end;) {
@@ -138,7 +138,7 @@ void Canonical::put_node(const SmallWorld& world, u8 id) {
       for (const u8 last : belief.inflight) put(last);
     }
   }
-  if (node.crashes == 0) return;  // It will never read what it has stored.
+  if (node.crashes == 0) return;  // It cannot crash again, so its disk state is never read.
   put(node.now.commit);
   if (node.doomed != 0) put_persistent(node.stored);
 }
@@ -188,7 +188,7 @@ class Reader {
   std::size_t at_ = 0;
 };
 
-u8 node_at(u32 place) { return place == 7 ? kNobody : static_cast<u8>(place); }
+u8 node_at(u32 place) { return place == kEncodedNobody ? kNobody : static_cast<u8>(place); }
 
 SmallLog read_log(Reader& in) {
   SmallLog log;

@@ -1,5 +1,6 @@
-// Encodes a small world as bytes that are equal for all worlds that behave alike: the order of the
-// nodes does not depend on their names, and only state that can still matter is encoded.
+// Canonical encoding of model states, for symmetry reduction. Equivalent states encode to the same
+// bytes: nodes are ordered independently of their ids, and state that can no longer affect
+// behaviour is omitted.
 #pragma once
 
 #include <vector>
@@ -9,18 +10,21 @@
 
 namespace snowflk::sim::exhaustive {
 
-/// order[p] is the node at place p.
+/// A permutation of the nodes: order[p] is the node at position p.
 using Order = std::array<u8, kNodesMax>;
+
+/// The encoding of `kNobody` in a 3-bit node field.
+inline constexpr u8 kEncodedNobody = 7;
 
 class Canonical {
  public:
   explicit Canonical(const Bounds& bounds) : bounds_(bounds) {}
 
-  /// Encodes `world` into bytes(), and sets order() to the order of its nodes there.
+  /// Encodes `world` into bytes(), and sets order() to the node permutation that was used.
   void encode(const SmallWorld& world);
   [[nodiscard]] const std::vector<u8>& bytes() const { return best_; }
   [[nodiscard]] const Order& order() const { return best_order_; }
-  /// Decodes `bytes`; nodes get their places as numbers. REQUIRES: encode() made the bytes.
+  /// Decodes `bytes`. Each node's position becomes its id. REQUIRES: `bytes` came from encode().
   void decode(std::span<const u8> bytes, SmallWorld& world) const;
 
  private:
@@ -32,7 +36,7 @@ class Canonical {
   void put_log(const SmallLog& log);
   void put_message(const SmallMessage& message);
   void put(u32 value) { bytes_.push_back(static_cast<u8>(value)); }
-  [[nodiscard]] u8 place(u8 node) const { return node == kNobody ? u8{7} : places_[node]; }
+  [[nodiscard]] u8 place(u8 node) const { return node == kNobody ? kEncodedNobody : places_[node]; }
 
   Bounds bounds_;
   std::vector<u8> bytes_;

@@ -117,7 +117,7 @@ Belief belief_of(const raft::Progress& progress) {
   return belief;
 }
 
-/// 1 + the place of `configuration` in the world, which gets it if it is new.
+/// Returns the 1-based index of `configuration` in `world.configurations`, adding it if it is new.
 u32 number_in(SmallWorld& world, const raft::Configuration& configuration) {
   SmallConfiguration made;
   for (const raft::Member& member : configuration.members()) {
@@ -150,7 +150,7 @@ SmallLog shrunk_log(const raft::Log& log, SmallWorld& world) {
 
 }  // namespace
 
-// Raft keeps votes and progress by the places of the members.
+// Raft indexes votes and progress by position in the configuration; the model uses node ids.
 void expand(const SmallWorld& world, u8 nodes, u8 id, raft::State& state) {
   const SmallNode& node = world.nodes[id];
   state.hard_state = {.current_term = Term{node.now.term}, .voted_for = node_id(node.now.vote)};
@@ -194,7 +194,8 @@ bool shrink(const raft::State& state, u8 nodes, u8 id, SmallWorld& world) {
   std::size_t place = 0;
   for (u32 i = 0; i < nodes; ++i) {
     if ((members >> i & 1U) == 0) continue;
-    // A leader has no use for its votes, and their places change with its configuration.
+    // Drop a leader's votes: they are no longer needed, and membership changes shift their
+    // positions.
     if (!leads(node) && state.votes.contains(place)) {
       node.votes = static_cast<u8>(node.votes | 1U << i);
     }

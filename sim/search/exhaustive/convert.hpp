@@ -1,5 +1,4 @@
-// Converts between the core's types and those of a small world, which hold the same values in
-// bytes.
+// Converts between the core's Raft types and the model checker's compact, byte-sized ones.
 #pragma once
 
 #include "core/raft/messages.hpp"
@@ -15,11 +14,12 @@ inline u8 small(LogIndex index) { return static_cast<u8>(index.value); }
 raft::EntryInfo entry_info(u8 entry);
 raft::Configuration expanded(const SmallConfiguration& configuration);
 
-/// The entries of an AppendEntries are taken from `log`. REQUIRES: a message of Figure 2.
+/// Converts a message, taking the entries of an AppendEntries from `log`. REQUIRES: it is a
+/// RequestVote, an AppendEntries or a reply to one.
 SmallMessage small(const raft::Message& message, const SmallLog& log);
 raft::Message message_of(const SmallMessage& message);
 
-/// Sets `state` to that of node `id` in a world of `nodes`.
+/// Loads node `id` of a `nodes`-node cluster into `state`.
 void expand(const SmallWorld& world, u8 nodes, u8 id, raft::State& state);
 /// Sets node `id` to `state`. Returns whether its term, vote or log has changed.
 bool shrink(const raft::State& state, u8 nodes, u8 id, SmallWorld& world);

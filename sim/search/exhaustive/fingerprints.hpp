@@ -32,7 +32,7 @@ class Fingerprints {
   /// Returns whether it was new.
   bool insert(const Fingerprint& print) { return shards_[shard_of(print)].insert(print); }
   [[nodiscard]] u64 bytes() const;
-  /// Calls visit(print) for each, in the order of the slots.
+  /// Calls `visit` with every fingerprint, in slot order.
   template <class Visit>
   void for_each(Visit visit) const {
     for (const Shard& shard : shards_) shard.for_each(visit);
@@ -54,11 +54,11 @@ class Fingerprints {
     }
 
    private:
-    /// The slot that holds it, or the free slot where it belongs.
+    /// Returns the slot that holds the fingerprint, or the free slot where it belongs.
     [[nodiscard]] std::size_t slot_of(const Fingerprint& print) const;
     void grow();
 
-    std::vector<Fingerprint> slots_;  // their number is a power of two
+    std::vector<Fingerprint> slots_;  // the size is a power of two
     std::size_t count_ = 0;
   };
   std::array<Shard, kShards> shards_;

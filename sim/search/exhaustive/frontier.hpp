@@ -1,4 +1,4 @@
-// States that were reached but not explored yet, as bytes, in the order in which they were reached.
+// The search frontier: a FIFO queue of encoded states that have not been expanded yet.
 //
 // They are stored in chunks. The search explores one chunk at a time and then frees it.
 #pragma once
@@ -10,7 +10,7 @@
 
 namespace snowflk::sim::exhaustive {
 
-/// States in a row: for each, two bytes of length and then its bytes.
+/// A sequence of encoded states, each prefixed with a two-byte length.
 class Chunk {
  public:
   static constexpr std::size_t kBytesMax = 1U << 20U;
@@ -23,7 +23,7 @@ class Chunk {
   [[nodiscard]] std::span<const u8> bytes() const { return bytes_; }
   /// The bytes of each state.
   [[nodiscard]] std::vector<std::span<const u8>> states() const;
-  /// Sets `chunk` to these bytes. False: they are not a chunk.
+  /// Parses `bytes` into `chunk`. Returns false if they are malformed.
   static bool read(std::span<const u8> bytes, Chunk& chunk);
 
  private:

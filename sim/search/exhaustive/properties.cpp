@@ -21,8 +21,9 @@ bool has(const SmallLog& log, u8 index, u8 entry) {
   return index <= log.size && log.at[index - 1U] == entry;
 }
 
-/// The leader has counted by its latest configuration, which may come after the entry. In the same
-/// step it may have appended the next one.
+/// Accepts a majority of any configuration in effect from `index` on. The leader counted replicas
+/// under its latest one, which may follow the entry, and may have appended another in the same
+/// step.
 bool stored_on_majority(const SmallWorld& world, u8 nodes, const SmallLog& log, u8 index) {
   u32 holders = 0;
   for (u32 node = 0; node < nodes; ++node) {

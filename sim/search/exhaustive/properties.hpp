@@ -1,5 +1,6 @@
-// Figure 3 of the paper, checked in a small world, and one more property: a committed entry is
-// stored on a majority, so that no crash can undo the commit.
+// The model checker's invariants: the safety properties in Figure 3 of the Raft paper, plus the
+// rule that a committed entry is durable on a majority, so that no crash can undo the commit.
+// Liveness and client-visible behaviour are not checked.
 //
 // Leader Append-Only is asserted by the core itself (core/raft/invariants.cpp), after every step.
 #pragma once
@@ -12,7 +13,7 @@
 namespace snowflk::sim::exhaustive {
 
 struct Broken {
-  const char* property = "";  // named like the checks in sim/check
+  const char* property = "";  // same names as the checkers in sim/check
   std::string sentence;
 };
 

@@ -10,7 +10,7 @@
 namespace snowflk::sim::exhaustive {
 namespace {
 
-/// Translates an action whose nodes are places in `order` to the nodes' own names.
+/// Maps the nodes of an action from canonical positions in `order` to fixed node ids.
 Action named(const Action& action, const Order& order, u8 nodes) {
   Action own = action;
   own.node = order[action.node];
@@ -51,7 +51,7 @@ std::string phrase(const SmallMessage& m) {
                      m.index_term, entries.empty() ? "" : " entries of terms", entries, m.commit);
 }
 
-/// What a node says of its new configuration; empty if it has the same as before.
+/// Describes the node's new configuration. Returns "" if it is unchanged.
 std::string other_members(const ReplayStep& step) {
   const auto number_in = [&](const SmallWorld& world) {
     u8 number = 0;
@@ -62,7 +62,7 @@ std::string other_members(const ReplayStep& step) {
   };
   const u8 number = number_in(step.after);
   if (number == number_in(step.before)) return {};
-  if (number == 0) return "; its voters are the founders again";
+  if (number == 0) return "; its voters are the initial members again";
   const SmallConfiguration& now = step.after.configurations.at[number - 1U];
   const u32 learners = now.members & ~now.voting();
   return "; its voters are " + names_of(now.voters) +
@@ -79,9 +79,9 @@ std::string deed(const ReplayStep& step) {
                          action.steps_down ? "steps down, and " : "",
                          action.asked == 0 ? "nobody" : names_of(action.asked),
                          step.before.nodes[action.node].now.term + 1);
-    case ActionKind::change: return fmt::format("n{} changes the members", node);
+    case ActionKind::change: return fmt::format("n{} starts a membership change", node);
     case ActionKind::heartbeat: return fmt::format("n{} sends heartbeats", node);
-    case ActionKind::propose: return fmt::format("n{} takes a command of a client", node);
+    case ActionKind::propose: return fmt::format("n{} accepts a client command", node);
     case ActionKind::crash_losing: return fmt::format("n{} crashes", node);
     case ActionKind::crash_keeping:
       return fmt::format("n{} crashes, but keeps all that it has written", node);

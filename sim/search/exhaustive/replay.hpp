@@ -1,5 +1,5 @@
-// Replays the path to a violation step by step, with the nodes' own names, so that people can read
-// it.
+// Replays a counterexample for display. The search renumbers nodes in every state for symmetry
+// reduction; the replay keeps node ids fixed.
 #pragma once
 
 #include <optional>
@@ -12,7 +12,7 @@
 namespace snowflk::sim::exhaustive {
 
 struct ReplayStep {
-  Action action;  // nodes by their own names, from 0
+  Action action;  // uses fixed, 0-based node ids
   SmallWorld before;
   SmallWorld after;
   std::vector<Sent> sent;
@@ -20,14 +20,14 @@ struct ReplayStep {
 
 struct Replay {
   std::vector<ReplayStep> steps;
-  std::string property;  // "assertion" if one failed
+  std::string property;  // "assertion" for a failed assertion
   std::string sentence;
 };
 
-/// Nothing if the path does not exist with the nodes' own names. Then states that differ only in
-/// names were treated as one, but the core does not treat the nodes alike.
+/// Returns nullopt if the counterexample does not reproduce with fixed node ids. That means
+/// symmetry reduction was unsound: the core's behaviour depends on node ids.
 std::optional<Replay> replay(const Bounds& bounds, const Finding& finding);
-/// "n1 asks n3 whether it can win term 2; it can, and becomes a candidate"
+/// Describes one step of the counterexample, such as "n1 sends heartbeats".
 std::string telling(const ReplayStep& step);
 
 }  // namespace snowflk::sim::exhaustive

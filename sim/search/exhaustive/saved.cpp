@@ -64,7 +64,7 @@ class SavedReader {
     digest_.add(word);
     return word;
   }
-  /// Fails if there are more than `most`.
+  /// Reads a length-prefixed byte string. Fails if it is longer than `most`.
   std::vector<u8> bytes(std::size_t most) {
     const u64 size = word();
     ok_ = ok_ && size <= most;
@@ -182,7 +182,7 @@ std::expected<Progress, std::string> load(std::string_view build, const Source& 
     progress.seen.insert({.high = high, .low = in.word()});
   }
   const bool whole = read(in, progress.layer) && read(in, progress.next) && in.end();
-  if (!whole || why_not(progress.bounds)) return wrong("it is cut off or damaged");
+  if (!whole || why_not(progress.bounds)) return wrong("it is truncated or corrupt");
   return progress;
 }
 

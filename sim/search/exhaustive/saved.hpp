@@ -1,8 +1,8 @@
 // Saves a search that stopped before a verdict, so that it can be resumed.
 //
-// All numbers are little-endian words of 64 bits: a magic number and the version, the build, the
-// bounds, the counts, the origin of each state, the fingerprints, and both frontiers chunk by
-// chunk. A digest of all words comes last.
+// The file consists of little-endian 64-bit words: magic number, format version, build hash,
+// bounds, counters, each state's predecessor, the fingerprints, and both frontiers chunk by chunk.
+// It ends with a digest of all preceding words.
 #pragma once
 
 #include <expected>
@@ -21,7 +21,7 @@ using Source = std::function<bool(MutableBytes into)>;
 /// `build` names this build. Only the same build can resume the search: another one may reach other
 /// states.
 bool save(const Progress& progress, std::string_view build, const Sink& sink);
-/// The saved search, or a sentence that says what is wrong with it.
+/// Returns the saved search, or an error message.
 std::expected<Progress, std::string> load(std::string_view build, const Source& source);
 
 }  // namespace snowflk::sim::exhaustive

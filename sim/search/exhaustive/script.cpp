@@ -1,8 +1,7 @@
-// Translates each action of a small world into steps of a script.
+// Translates each model action into script steps.
 //
-// The real network also carries messages that the small world has forgotten, because no node would
-// react to them. The script drops such a message when it is in the way of one that must be
-// delivered.
+// The simulator's network still carries messages that the model pruned because no node would react
+// to them. The script drops such a message when it is queued ahead of one that must be delivered.
 #include "sim/search/exhaustive/script.hpp"
 
 #include <algorithm>
@@ -30,16 +29,15 @@ const char* word_of(MessageKind kind) {
 // Milliseconds: the shortest and the longest election timeout of the nodes that run the script.
 constexpr u32 kTimeoutMin = 150;
 constexpr u32 kTimeoutMax = 300;
-// Waits with some margin: until no node has heard a leader for the shortest timeout, and until a
-// leader has not heard its followers for the longest.
+// Waits, with a margin, for leader stickiness to expire (the minimum election timeout) and for a
+// leader's quorum check to fail (the maximum).
 constexpr u32 kNoLeaderHeard = kTimeoutMin + 50;
 constexpr u32 kFollowersSilent = kTimeoutMax + 100;
-// A node whose disk has completed nothing for this long does not stand for election, nor does it
-// stay leader.
+// A node whose disk has stalled for this long neither starts an election nor remains leader.
 constexpr u32 kDiskTimeout = kTimeoutMax * 2;
 
-/// Whether the delivered message asks for a vote in a newer term. A node that has heard a leader
-/// lately ignores it.
+/// Returns true if a non-leader receives a RequestVote with a higher term. It would ignore the
+/// request if it had recently heard from a leader.
 bool asks_in_newer_term(const ReplayStep& step) {
   const Action& action = step.action;
   const SmallMessage& m = step.before.links[action.other][action.node].at[action.position];
@@ -53,7 +51,8 @@ class Script {
  public:
   explicit Script(u8 nodes) : nodes_(nodes) { begin(); }
 
-  /// False: complaint() names what a script cannot express.
+  /// Appends the script steps for one action. Returns false, and sets `complaint()`, if no script
+  /// can express it.
   bool add(const ReplayStep& step) {
     note_ = telling(step);
     act(step);
@@ -70,8 +69,8 @@ class Script {
     SmallMessage message;
   };
   struct Wire {
-    std::vector<OnWire> real;   // as the steps of a script see it, oldest first
-    std::vector<u32> in_order;  // numbers of the messages that the small world still has
+    std::vector<OnWire> real;   // messages on the simulated link, oldest first
+    std::vector<u32> in_order;  // numbers of the messages that the model has not pruned
   };
 
   void begin();
@@ -95,8 +94,10 @@ class Script {
   std::vector<Json> steps_;
   std::array<std::array<Wire, kNodesMax>, kNodesMax> wires_;
   u32 last_number_ = 0;
-  std::array<std::vector<Sent>, kNodesMax> behind_gate_;  // what doomed nodes hold back
-  std::array<u32, kNodesMax> disk_waits_{};               // of doomed nodes: at most this many ms
+  // Per node: messages that wait for a sync which does not complete before the crash.
+  std::array<std::vector<Sent>, kNodesMax> behind_gate_;
+  // Per node: an upper bound on how long its disk has been held, in milliseconds.
+  std::array<u32, kNodesMax> disk_waits_{};
   std::string note_;
   std::string complaint_;
 };
@@ -167,8 +168,8 @@ void Script::act(const ReplayStep& step) {
   settle();
 }
 
-/// A small world has no time, so a disk may be late in it for ever. A real node would give up its
-/// role.
+/// The model has no clocks, so a disk can stall indefinitely. Reports an error if a full node would
+/// have hit its disk timeout by this step.
 void Script::check_disk_patience(const ReplayStep& step) {
   const u32 node = step.action.node;
   const SmallNode& before = step.before.nodes[node];
@@ -176,11 +177,11 @@ void Script::check_disk_patience(const ReplayStep& step) {
   if (before.down != 0 || before.doomed == 0 || (!stands && !leads(before))) return;
   if (disk_waits_[node] < kDiskTimeout) return;
   complaint_ = fmt::format("n{} {} while its disk has completed nothing for two election timeouts",
-                           node + 1, stands ? "stands" : "leads");
+                           node + 1, stands ? "campaigns" : "leads");
 }
 
-/// A leader whose followers have been silent for longer than an election timeout notices that at
-/// its next deadline.
+/// Makes a leader step down: lets more than an election timeout pass without replies, then fires
+/// its timer.
 void Script::step_down(u32 node) {
   let_pass(kFollowersSilent);
   time_out(node);
@@ -225,7 +226,7 @@ void Script::crash(const ReplayStep& step) {
   const u32 node = step.action.node;
   if (step.before.nodes[node].down != 0) wake(step.before, node);
   if (step.action.kind == ActionKind::crash_keeping) {
-    // Nobody receives what it sends now.
+    // Let the pending writes complete, then drop the messages that this releases.
     say({{"release_disk", node + 1}});
     settle();
     say({{"crash", node + 1}});
@@ -269,7 +270,7 @@ void Script::take(const ReplayStep& step) {
   }
 }
 
-/// Drops the older messages of the same kind. The small world must have forgotten all of them.
+/// Drops the older messages of the same type. Fails unless the model has pruned all of them.
 void Script::make_oldest(Wire& wire, const OnWire& wanted, const Json& where) {
   for (std::size_t at = 0; wire.real[at].number != wanted.number;) {
     const OnWire& older = wire.real[at];
@@ -288,8 +289,7 @@ void Script::make_oldest(Wire& wire, const OnWire& wanted, const Json& where) {
   }
 }
 
-/// Puts the messages of the step on their wires, and notes which ones the small world has
-/// forgotten.
+/// Adds the step's messages to their links, and records which ones the model has pruned.
 void Script::follow(const ReplayStep& step) {
   for (const Sent& sent : step.sent) {
     if (sent.waits_for_ever) {
@@ -316,7 +316,7 @@ void Script::forget(Wire& wire, const SmallWorld::Link& link) {
   });
 }
 
-/// A step on a line of its own, as people write it.
+/// Formats a step as one line of JSON, in the style of handwritten scenarios.
 std::string line_of(const Json& step) {
   std::string line;
   for (const auto& [key, value] : step.items()) {
@@ -334,12 +334,12 @@ std::string lines_of(const std::vector<Json>& steps) {
 }  // namespace
 
 std::expected<std::string, std::string> scenario_of(const Bounds& bounds, const Replay& replay) {
-  // Real nodes also tell each other who is a member, and a small world has no such messages.
+  // Full nodes exchange additional membership messages that the model omits.
   const auto is_change = [](const ReplayStep& step) {
     return step.action.kind == ActionKind::change;
   };
   if (bounds.newcomers > 0 || std::ranges::any_of(replay.steps, is_change)) {
-    return std::unexpected("a way with newcomers or a change of the members cannot be replayed");
+    return std::unexpected("a path with joining nodes or a membership change cannot be replayed");
   }
   Script script{bounds.nodes};
   for (const ReplayStep& step : replay.steps) {

@@ -1,5 +1,5 @@
-// Writes the path to a violation as a scenario: an exact script (docs/test/SCENARIOS.md) for real
-// nodes with disks and a network, which `sim run` can run.
+// Converts a counterexample to a scenario script (docs/test/SCENARIOS.md), so that `sim run` can
+// reproduce it on full nodes with simulated disks and a simulated network.
 #pragma once
 
 #include <expected>
@@ -9,7 +9,8 @@
 
 namespace snowflk::sim::exhaustive {
 
-/// The file's text, or a sentence that says what a script cannot express.
+/// Returns the scenario file's text, or an error message if no script can express the
+/// counterexample.
 std::expected<std::string, std::string> scenario_of(const Bounds& bounds, const Replay& replay);
 
 }  // namespace snowflk::sim::exhaustive

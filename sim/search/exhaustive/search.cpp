@@ -10,9 +10,9 @@
 namespace snowflk::sim::exhaustive {
 namespace {
 
-/// The origin of a state in one word: the number of the state before it, and the action.
+/// A state's origin is one word: its predecessor's number, with the action in this many low bits.
 constexpr u32 kActionBits = 21;
-/// In place of a number: no state comes before. The action is then an index of first_worlds().
+/// The predecessor number of an initial state. The action bits then index `first_worlds()`.
 constexpr u64 kFirst = (1ULL << (64 - kActionBits)) - 1;
 constexpr u64 origin(u64 number, u32 action) { return number << kActionBits | action; }
 constexpr u64 number_of(u64 origin) { return origin >> kActionBits; }
@@ -22,12 +22,12 @@ constexpr u32 action_of(u64 origin) {
 
 }  // namespace
 
-/// What was found from the states of a piece, in their order.
+/// The successors of one piece's states, in order.
 struct Search::Piece {
   struct Found {
     Fingerprint print;
     u64 origin = 0;
-    u32 end = 0;  // where its bytes end
+    u32 end = 0;  // end offset of the encoded state in `bytes`
     bool fresh = false;
   };
   std::vector<u8> bytes;
@@ -35,7 +35,7 @@ struct Search::Piece {
   std::array<std::vector<u32>, Fingerprints::kShards> by_shard;
   u64 transitions = 0;
   u64 no_room = 0;
-  u64 in_progress = 0;  // the origin of the action in progress
+  u64 in_progress = 0;  // the state and action being executed, packed by origin()
   bool broken = false;
   std::string assertion;
 };
@@ -142,7 +142,7 @@ void Search::explore(std::span<const std::span<const u8>> states, u64 first_numb
   }
 }
 
-/// Marks the states that are new, in the order of the pieces.
+/// Inserts the successors into the visited set in piece order, and marks those that are new.
 void Search::look_up(std::vector<Piece>& pieces, const Workers& workers) {
   workers(Fingerprints::kShards, [&](u32 shard) {
     for (Piece& piece : pieces) {

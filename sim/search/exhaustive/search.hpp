@@ -1,8 +1,10 @@
-// Breadth-first search of all states that a small world can reach. It goes layer by layer, so the
-// first violation that it finds has a shortest path.
+// Bounded explicit-state model checking of core/raft: a breadth-first search of every reachable
+// state, so the first counterexample found is a shortest one. It runs the production Raft code, but
+// does not cover storage, snapshots, reads, leases, liveness, or anything beyond `Bounds`.
 //
-// Workers may explore the pieces of a chunk at the same time. Their results are merged in the order
-// of the pieces, so numbers, counts and findings do not depend on who explored what.
+// Each chunk of the frontier is split into pieces that workers expand in parallel. Results are
+// merged in piece order, so state numbers, counts and counterexamples do not depend on thread
+// scheduling.
 #pragma once
 
 #include <functional>
@@ -16,17 +18,17 @@
 
 namespace snowflk::sim::exhaustive {
 
-/// The state of a search between two chunks, which is also what is saved.
+/// The state of a search between two chunks. Saving it allows the search to be resumed.
 struct Progress {
   Bounds bounds;
   u64 depth = 0;        // how many actions lead from the start to the states in `layer`
   u64 transitions = 0;  // actions done, including those that led to known states
-  u64 no_room = 0;      // actions for which a link had no room
+  u64 no_room = 0;      // actions skipped because a link was full
   u64 next_number = 0;  // the number of the first state in `layer`
   Fingerprints seen;
-  Frontier layer;  // being explored
-  Frontier next;   // found from there
-  /// By a state's number: the state and the action that led to it.
+  Frontier layer;  // states at the current depth
+  Frontier next;   // states found for the next depth
+  /// Indexed by state number: the predecessor state and the action, packed into one word.
   std::vector<u64> origins;
 
   [[nodiscard]] u64 states() const { return origins.size(); }
@@ -40,22 +42,22 @@ struct Limits {
 
 enum class Outcome : u8 {
   complete,      // all states were explored without a violation
-  incomplete,    // the same, except where a link had no room
-  broken,        // see finding()
+  incomplete,    // no violation, but some actions were skipped because a link was full
+  broken,        // a violation was found; see finding()
   states_spent,  // reached Limits::states
   memory_spent,  // reached Limits::memory_bytes
-  stopped,       // the watcher stopped it
+  stopped,       // the `watch` callback returned false
 };
 
 /// A shortest path to a violation.
 struct Finding {
-  u64 first = 0;                // the path begins in this one of first_worlds()
-  std::vector<Action> actions;  // nodes are named by their places in the state before it
-  /// The assertion of the core that fails in the last action; empty: a property is broken.
+  u64 first = 0;                // the initial state, as an index into `first_worlds()`
+  std::vector<Action> actions;  // each uses the canonical node ids of the state before it
+  /// The core assertion that fails in the last action; empty for a property violation.
   std::string assertion;
 };
 
-/// A piece that ended in a failed assertion.
+/// A unit of parallel work that ended in a failed assertion.
 struct FailedPiece {
   u32 piece = 0;
   std::string assertion;
@@ -63,7 +65,7 @@ struct FailedPiece {
 /// Calls work(piece) for each piece below `pieces`, possibly at the same time.
 using Workers =
     std::function<std::vector<FailedPiece>(u32 pieces, const std::function<void(u32 piece)>& work)>;
-/// Works on the pieces one after another in this process, which a failed assertion ends.
+/// Runs the pieces sequentially in this process. A failed assertion terminates the process.
 std::vector<FailedPiece> in_sequence(u32 pieces, const std::function<void(u32 piece)>& work);
 
 class Search {

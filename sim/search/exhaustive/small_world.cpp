@@ -24,7 +24,7 @@ void deal(SmallWorld world, u8 nodes, u32 node, u32 most, u32 left, std::vector<
   if (node == nodes) return;
   const u32 founders = u32{nodes} - world.newcomers;
   if (node < founders) {
-    deal(world, nodes, founders, left, left, into);  // The newcomers get the rest.
+    deal(world, nodes, founders, left, left, into);  // The joining nodes get the rest.
   }
   for (u32 share = std::min(most, left); share > 0; --share) {
     world.nodes[node].crashes = static_cast<u8>(share);

@@ -1,5 +1,5 @@
-// A cluster of Raft nodes in the smallest form: what each node holds and has stored, what is on the
-// links, and what may still happen. It has no pointers, so it can be copied as it is.
+// The model checker's state: each Raft node's volatile and durable state, the messages in flight,
+// and the remaining action budgets. It has no pointers, so it is trivially copyable.
 //
 // Nodes are numbered from 0 here, and terms and indexes fit in a byte.
 #pragma once
@@ -15,7 +15,7 @@ namespace snowflk::sim::exhaustive {
 
 inline constexpr u8 kNobody = 0xff;
 
-/// Up to `Max` values in place; the first `size` of them are in use.
+/// A fixed-capacity inline vector. The first `size` elements are in use.
 template <class T, std::size_t Max>
 struct Row {
   u8 size = 0;
@@ -46,9 +46,9 @@ struct Row {
   friend bool operator==(const Row&, const Row&) = default;
 };
 
-/// An entry is encoded as `configuration * 32 + term * 2 + no_op`. `configuration` is 0, or 1 + its
-/// place in SmallWorld::configurations. The places after a log's last entry are zero, so logs can
-/// be compared whole.
+/// An entry is encoded as `configuration * 32 + term * 2 + no_op`, where `configuration` is 0 or a
+/// 1-based index into SmallWorld::configurations. Unused slots are zero, so logs can be compared as
+/// whole arrays.
 using SmallLog = Row<u8, kLogMax>;
 constexpr u8 term_of_entry(u8 entry) { return static_cast<u8>(entry >> 1U & 15U); }
 constexpr u8 configuration_of_entry(u8 entry) { return static_cast<u8>(entry >> 5U); }
@@ -58,7 +58,7 @@ inline u8 term_at(const SmallLog& log, u8 index) {
   return index == 0 ? u8{0} : term_of_entry(log.at[index - 1U]);
 }
 
-/// Like raft::Configuration, with a mask of nodes for each part.
+/// Like raft::Configuration, with each set of nodes as a bitmask.
 struct SmallConfiguration {
   u8 members = 0;
   u8 voters = 0;
@@ -92,13 +92,13 @@ struct SmallMessage {
   u8 index = 0;           // last_log_index, prev_log_index or match_index
   u8 index_term = 0;      // last_log_term or prev_log_term
   u8 commit = 0;          // leader_commit
-  u8 conflict_index = 0;  // of a refusal
+  u8 conflict_index = 0;  // set when an AppendEntries is rejected
   u8 conflict_term = 0;
   Row<u8, kEntriesPerMessageMax> entries;
   friend bool operator==(const SmallMessage&, const SmallMessage&) = default;
 };
 
-/// What a leader believes about one member, like raft::Progress.
+/// A leader's replication progress for one member, like raft::Progress.
 struct Belief {
   static constexpr u32 kInflightMax = 4;
   u8 next = 1;
@@ -106,21 +106,21 @@ struct Belief {
   u8 commit_sent = 0;
   u8 replicates = 0;
   u8 probe_sent = 0;
-  Row<u8, kInflightMax> inflight;  // the last entry of each message
+  Row<u8, kInflightMax> inflight;  // last index of each unacknowledged AppendEntries
 };
 
 struct SmallNode {
-  u8 down = 0;     // it has crashed and done nothing since, so it may be up again or not
-  u8 crashes = 0;  // how often it may still crash
-  u8 doomed = 0;   // what it has changed since `stored` will not be durable before it crashes
+  u8 down = 0;     // crashed and inactive since; it may or may not have restarted
+  u8 crashes = 0;  // remaining crash budget
+  u8 doomed = 0;   // its changes since `stored` stay unsynced until it crashes
   u8 commit = 0;
   u8 role = 0;  // raft::Role
   u8 leader = kNobody;
   u8 leader_of_term = kNobody;
-  u8 votes = 0;  // a mask
+  u8 votes = 0;  // bitmask of votes received
   Persistent now;
   Persistent stored;
-  std::array<Belief, kNodesMax> beliefs{};  // only of a leader
+  std::array<Belief, kNodesMax> beliefs{};  // used only by a leader
 };
 inline raft::Role role_of(const SmallNode& node) { return static_cast<raft::Role>(node.role); }
 inline bool leads(const SmallNode& node) { return role_of(node) == raft::Role::leader; }
@@ -131,10 +131,10 @@ struct SmallWorld {
   std::array<std::array<Link, kNodesMax>, kNodesMax> links{};  // [from][to], oldest message first
 
   u8 newcomers = 0;  // as in Bounds
-  /// All that a leader has ever appended, each once.
+  /// Every distinct configuration that a leader has appended.
   Row<SmallConfiguration, kConfigurationsMax> configurations;
 
-  // What may still happen.
+  // Remaining budget for each kind of action.
   u8 changes = 0;
   u8 entries = 0;
   u8 drops = 0;
@@ -142,24 +142,24 @@ struct SmallWorld {
   u8 overtakes = 0;
   u8 heartbeats = 0;
 
-  // What has happened, as far as a property needs it.
+  // History variables, used only to check properties.
   std::array<u8, kTermsMax + 1> leader_of{};  // the leader of each term
   SmallLog committed;
   std::array<u8, kLogMax> committed_in{};  // by index - 1: the leader's term at the first commit
 };
 
-/// The configuration that holds once `log` has the entry at `index`.
+/// Returns the configuration in effect at `index` in `log`.
 SmallConfiguration configuration_at(const SmallWorld& world, u8 nodes, const SmallLog& log,
                                     u8 index);
 inline SmallConfiguration configuration_of(const SmallWorld& world, u8 nodes, u8 node) {
   const SmallLog& log = world.nodes[node].now.log;
   return configuration_at(world, nodes, log, log.size);
 }
-/// Each node of `moved` goes one step on its way: newcomer, learner, voter, removed.
+/// Advances each node in the mask `moved` by one stage: non-member, learner, voter, removed.
 SmallConfiguration changed(const SmallConfiguration& from, u8 moved);
 
-/// The worlds in which nothing has happened yet: one for each way to distribute the crashes among
-/// nodes, ignoring the names of founders, and those of newcomers.
+/// Returns the initial states: one for each way to distribute the crash budget among the nodes, up
+/// to symmetry among initial members and among joining nodes.
 std::vector<SmallWorld> first_worlds(const Bounds& bounds);
 
 }  // namespace snowflk::sim::exhaustive

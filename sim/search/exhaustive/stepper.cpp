@@ -1,4 +1,4 @@
-// What an action does to Raft, its disk and the links.
+// Applies an action to a node's Raft state, its disk and the links.
 #include "sim/search/exhaustive/stepper.hpp"
 
 #include "core/raft/quorum.hpp"
@@ -9,8 +9,8 @@ namespace {
 
 using raft::Role;
 
-/// The time at which every step begins. Any deadline may pass before any other, so clocks are not
-/// part of a state.
+/// The time at which every step begins. Timers may fire in any order, so clocks are not part of the
+/// state.
 constexpr Instant kNow{1'000'000'000'000};
 
 raft::Options options_of(const Bounds& bounds, u32 node) {
@@ -103,9 +103,9 @@ bool Stepper::change(SmallWorld& world, const Action& action) {
   return true;
 }
 
-// Pre-votes and their replies take no time: a node answers at once or not at all. If one of the
-// asked nodes leads an older term, it has been without a majority for too long and steps down now.
-// Otherwise it would answer no.
+// The pre-vote round is atomic: a node answers immediately or not at all. If an asked node is the
+// leader of an older term, it first steps down as if it had lost its quorum. Otherwise it would
+// reject the pre-vote.
 bool Stepper::campaign(SmallWorld& world, const Action& action) {
   raft::Raft& raft = rafts_[action.node];
   const u8 term = static_cast<u8>(world.nodes[action.node].now.term + 1);
@@ -121,8 +121,8 @@ bool Stepper::campaign(SmallWorld& world, const Action& action) {
   if (action.steps_down) raft.on_deadline(kNow + timeout, output_);
   const Instant now = kNow + timeout * 2;
   raft.on_deadline(now, output_);
-  if (raft.role() == Role::follower) return false;  // It may not stand.
-  std::vector<raft::Outgoing> questions;            // An only voter has none.
+  if (raft.role() == Role::follower) return false;  // It is not eligible to campaign.
+  std::vector<raft::Outgoing> questions;            // Pre-vote requests; a sole voter sends none.
   if (raft.role() == Role::pre_candidate) questions.swap(output_.messages);
   for (const raft::Outgoing& question : questions) {
     if ((action.asked >> small(question.to) & 1U) == 0) continue;
@@ -148,7 +148,7 @@ void Stepper::ask(const SmallWorld& world, u8 asker, const raft::Outgoing& quest
 void Stepper::step_down(SmallWorld& world, u8 id) {
   load(world, id);
   rafts_[id].on_deadline(kNow + rafts_[id].options().election_timeout_max, output_);
-  if (rafts_[id].role() != Role::leader) finish(world, id);  // An only voter stays.
+  if (rafts_[id].role() != Role::leader) finish(world, id);  // A sole voter remains leader.
 }
 
 bool Stepper::receive(SmallWorld& world, const Action& action) {
@@ -175,9 +175,10 @@ bool Stepper::receive(SmallWorld& world, const Action& action) {
   return true;
 }
 
-// ---- Between Raft, its disk and the links ---------------------------------------------------
+// ---- Driving Raft: persistence and message delivery ----
 
-/// Ticket 0 is durable. Later ones are durable only if the node is not doomed.
+/// Loads node `id` into its Raft instance. Writes are numbered with tickets for the durability
+/// gate: ticket 0 is durable, and later ones are unless the node has stopped syncing.
 void Stepper::load(const SmallWorld& world, u8 id) {
   expand(world, bounds_.nodes, id, state_);
   rafts_[id].resume(state_, kNow);
@@ -211,7 +212,7 @@ void Stepper::absorb(SmallWorld& world, u8 id) {
   }
   events_.insert(events_.end(), output_.events.begin(), output_.events.end());
   for (const raft::Outgoing& message : output_.messages) {
-    // It only lets an election timeout pass, and that can happen at any time here.
+    // TimeoutNow only triggers an election, which the model allows at any time anyway.
     if (std::holds_alternative<raft::TimeoutNow>(message.message)) continue;
     if (message.gate == raft::Gate::durable) {
       gate_.hold(ticket_, message);

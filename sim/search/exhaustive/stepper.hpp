@@ -1,5 +1,5 @@
-// Carries out one action in a small world with the production core: one raft::Raft per node, and
-// the durability gate, which holds a message back until the state that it reports is durable.
+// Executes one model action using the production code: one raft::Raft per node, and the durability
+// gate, which holds a message back until the state that it reports is durable.
 //
 // Each action loads the state of its nodes into these Rafts. Each thread needs its own Stepper.
 #pragma once
@@ -17,11 +17,12 @@ namespace snowflk::sim::exhaustive {
 enum class StepResult : u8 {
   done,
   nothing,  // the action is impossible, or changes nothing
-  no_room,  // a link has no room for another message
-  broken,   // broken() names the property
+  no_room,  // a link is full
+  broken,   // a property is violated; see `broken()`
 };
 
-/// A message that a step put on a link, or that the durability gate of a doomed node holds back.
+/// A message that a step sent, or that waits for a sync which does not complete before the sender
+/// crashes.
 struct Sent {
   u8 from = 0;
   u8 to = 0;
@@ -33,12 +34,12 @@ class Stepper {
  public:
   explicit Stepper(const Bounds& bounds);
 
-  /// Does `action`, which is one of actions_of(world). The world may only be used afterwards if the
-  /// result is `done` or `broken`.
+  /// Executes `action`, which must come from actions_of(world). Afterwards `world` is valid only if
+  /// the result is `done` or `broken`.
   StepResult apply(SmallWorld& world, const Action& action);
-  /// From now on, adds all sent messages to `into`; null: to nothing.
+  /// Records all subsequently sent messages in `into`. Null disables recording.
   void note_sends(std::vector<Sent>* into) { sends_ = into; }
-  /// The property that the last step has broken.
+  /// The property that the last step violated, if any.
   [[nodiscard]] const std::optional<Broken>& broken() const { return broken_; }
 
  private:
@@ -62,12 +63,12 @@ class Stepper {
   std::vector<raft::Raft> rafts_;
   std::vector<Sent>* sends_ = nullptr;
 
-  // Of the step in progress.
+  // Scratch state for the current step.
   raft::State state_;
   raft::Output output_;
   raft::Output answer_;
   std::vector<raft::EntryInfo> entries_;
-  std::vector<raft::Configuration> configurations_;  // of entries_
+  std::vector<raft::Configuration> configurations_;  // the configurations in `entries_`
   std::vector<raft::Event> events_;
   node::DurabilityGate gate_;
   u64 ticket_ = 0;
