@@ -1,4 +1,4 @@
-// Histories as text, read from any recorder and written for any checker.
+// Reads and writes client histories in the text formats of snowflk, Jepsen and Porcupine.
 //
 // docs/test/HISTORIES.md describes the formats. The parser validates its input: it takes any bytes,
 // and an error names its line.
@@ -16,7 +16,7 @@ namespace snowflk::sim {
 
 struct InputError {
   u64 line = 0;      // from 1
-  std::string what;  // "expected ..."
+  std::string what;  // the error message: "expected ..."
 };
 
 SNOWFLK_ENUM(
@@ -31,7 +31,7 @@ SNOWFLK_ENUM(
 /// events of the nemesis do not count.
 struct SkippedLines {
   u64 count = 0;
-  u64 first = 0;  // from 1
+  u64 first = 0;  // 1-based number of the first skipped line
   void add(u64 line) {
     if (count++ == 0) first = line;
   }
@@ -52,7 +52,7 @@ struct InputWarning {
     time_order,
   };
   Kind kind = Kind::missing_value;
-  u64 line = 0;      // of the first occurrence
+  u64 line = 0;      // line of the first occurrence
   std::string what;  // describes the first occurrence
   u64 count = 1;
 };
@@ -64,12 +64,12 @@ struct ReadDiagnostics {
   void warn(InputWarning::Kind kind, u64 line, std::string what);
 };
 
-/// Reads a history in any of the formats; its first characters tell which one it is.
+/// Parses a history, detecting its format from the first characters.
 std::expected<History, InputError> read_history(std::string_view text,
                                                 ReadDiagnostics& diagnostics);
 std::expected<History, InputError> read_history(std::string_view text);
 
-/// `history` as text, or the operation that the format cannot express.
+/// Formats `history`, or returns an error that names an operation the format cannot express.
 std::expected<std::string, std::string> write_history(const History& history, HistoryForm form);
 
 }  // namespace snowflk::sim

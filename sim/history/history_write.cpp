@@ -146,12 +146,12 @@ std::string edn_text(const std::optional<std::string_view>& text) {
   return out + '"';
 }
 
-/// An operation in the words of a register or a key-value log.
+/// An operation as Knossos' register model or Porcupine's key-value model names it.
 struct PlainOperation {
   std::string_view f;
   std::string_view key;
-  std::optional<std::string_view> value;      // to write
-  std::optional<std::string_view> old_value;  // of cas
+  std::optional<std::string_view> value;      // the value to write
+  std::optional<std::string_view> old_value;  // the expected value of a cas
   bool reads = false;
 };
 
@@ -239,7 +239,7 @@ std::expected<std::string, std::string> write_history(const History& history, Hi
     const bool knossos = form == HistoryForm::knossos;
     const std::string_view reply = history.reply(*step.operation);
     const std::string_view type = exported_type(step, *plain, reply);
-    // A key-value log cannot express that an operation failed, or that its outcome is unknown.
+    // Porcupine's format cannot express that an operation failed, or that its outcome is unknown.
     if (!knossos && step.is_return && type != "ok") continue;
     std::optional<std::string_view> value = plain->value;
     if (plain->reads && step.is_return) value = value_read(reply);

@@ -12,14 +12,14 @@ namespace snowflk::sim {
 namespace {
 
 constexpr std::string_view kAnyNumber = ":?\r\n";
-/// The deadline of a key where the time is not known.
+/// Placeholder expiry time, used when the current time is unknown.
 constexpr i64 kSomeDeadline = 1;
 
 bool is(std::string_view word, std::string_view lower) {
   return kv::is_word(as_bytes(word), lower);
 }
 
-/// A time in a command.
+/// An expiry argument: a TTL or an absolute time.
 struct Span {
   i64 ms = 0;
   bool is_absolute = false;
@@ -31,7 +31,7 @@ Span span_of(std::string_view unit, std::string_view number) {
           is(unit.substr(unit.size() - 2), "at")};
 }
 
-/// The commands of SNOWFLK.EXEC. REQUIRES: it is well-formed.
+/// Splits SNOWFLK.EXEC into its subcommands. REQUIRES: it is well-formed.
 std::vector<Words> parts_in(Words words) {
   std::vector<Words> parts;
   for (words = words.subspan(1); !words.empty(); words = words.subspan(1 + parts.back().size())) {
@@ -41,13 +41,13 @@ std::vector<Words> parts_in(Words words) {
   return parts;
 }
 
-/// One command that runs. Its arguments are valid.
+/// Executes one command whose arguments have been validated.
 class KeyspaceCall {
  public:
   KeyspaceCall(const Command& command, ModelKeyspace& keys, std::string& out)
       : command_(command), words_(command.words), keys_(keys), out_(out) {}
 
-  // It is the CommandState of model.hpp.
+  // The next four methods implement the CommandState concept of model.hpp.
   [[nodiscard]] std::optional<std::string_view> find(std::size_t at) const {
     return keys_.find(command_.key(at));
   }
@@ -93,6 +93,7 @@ class KeyspaceCall {
     if (deadline() == 0) return reply::integer(find(0) ? -1 : -2, out_);
     const auto time = keys_.time();
     if (!time) return void(out_ += kAnyNumber);
+    // TTL and PTTL, the short names, are relative. EXPIRETIME and PEXPIRETIME are absolute.
     const auto ms = static_cast<u64>(deadline() - (words_[0].size() <= 4 ? *time : 0));
     reply::integer(static_cast<i64>(is(words_[0].substr(0, 1), "p") ? ms : (ms + 500) / 1000),
                    out_);
@@ -165,7 +166,8 @@ class KeyspaceCall {
     }
     out_ += chosen;
   }
-  /// A scan that begins and ends in one call has all keys. Any other may have any of them.
+  /// A SCAN that completes in one call must return all matching keys. Other calls may return any
+  /// subset.
   void scan() {
     std::vector<std::string> found = matching(option("match", "*"));
     if (!is(option("type", "string"), "string")) found.clear();
@@ -226,7 +228,8 @@ class KeyspaceCall {
   }
 
  private:
-  /// Without the log, any transaction with a precondition may fail: slots can collide.
+  /// Without the log, any transaction that watches a key may abort, because WATCH slots can
+  /// collide.
   [[nodiscard]] bool has_changed(std::string_view key, u64 token) const {
     if (token % 2 == 1 && !keys_.find(key)) return true;
     if (keys_.index()) return keys_.has_changed(key, token / 2) || keys_.index() <= token / 2;
@@ -285,7 +288,7 @@ class KeyspaceCall {
 struct KeyspaceRow {
   std::string_view name;
   void (KeyspaceCall::*run)();
-  std::size_t keys = 1;  // at most
+  std::size_t keys = 1;  // maximum number of key arguments
   u8 traits = 0;
 };
 
@@ -322,7 +325,7 @@ constexpr std::array kKeyspaceRows = std::to_array<KeyspaceRow>({
     {"snowflk.exec_ro", &KeyspaceCall::exec, 0, Command::kReads},
 });
 
-/// Whether it depends on the time if the command deletes its key at once.
+/// Returns true if the command may delete its key immediately, depending on the current time.
 bool may_delete_by_time(Words words) {
   const auto has = [&](std::string_view lower) {
     return std::ranges::any_of(words, [&](std::string_view word) { return is(word, lower); });
@@ -393,6 +396,9 @@ bool reply_fits(std::string_view expected, std::string_view recorded) {
 
 u64 watch_hash_of(std::string_view key) { return hash64(as_bytes(key), 0); }
 
-u64 watch_slot_of(std::string_view key) { return watch_hash_of(key) % 16384; }
+u64 watch_slot_of(std::string_view key) {
+  constexpr u64 kModelWatchSlots = 16384;
+  return watch_hash_of(key) % kModelWatchSlots;
+}
 
 }  // namespace snowflk::sim

@@ -1,8 +1,8 @@
-// The reference model of the commands that need more than the values of their own keys: deadlines,
-// transactions, lists of keys. It runs the others too, through model.hpp.
+// The reference model for commands that need more than the values of their own keys: key expiry,
+// transactions and key listings. Other commands are delegated to model.hpp.
 //
-// It shares three things with the machine, which a test compares with a real Redis instead: the
-// errors for bad arguments, the sum of INCRBYFLOAT, and the matching of patterns.
+// It shares three pieces of code with the real state machine, and so cannot verify them: argument
+// validation, INCRBYFLOAT arithmetic and glob matching. A test compares those with Redis instead.
 #pragma once
 
 #include <optional>
@@ -14,20 +14,20 @@
 
 namespace snowflk::sim {
 
-/// Fills in `command` if its words are such a command. False: they are not.
+/// Fills in `command` from its words. Returns false if this file does not model that command.
 bool parse_keyspace_command(Command& command);
-/// Makes it a Verb::refused if a server does not take its words. Returns whether it did.
+/// If a server would reject the arguments, sets the verb to Verb::refused and returns true.
 bool refuse_bad_arguments(Command& command);
 
-/// Applies any command to `keys`, and appends its reply to `out`. Where the reply has a number that
-/// only the log could tell, it has a question mark instead.
+/// Applies any command to `keys` and appends its reply to `out`. An integer that cannot be known
+/// without the Raft log, such as a TTL, is written as the wildcard "?".
 void run_on_keyspace(const Command& command, ModelKeyspace& keys, std::string& out);
-/// Whether `recorded` is the reply `expected`, with any number from 0 on for each question mark.
+/// Returns true if `recorded` equals `expected`, where each "?" matches any non-negative integer.
 bool reply_fits(std::string_view expected, std::string_view recorded);
 
-/// WATCH does not distinguish keys for which this is equal.
+/// The key hash that WATCH uses. It cannot distinguish keys with equal hashes.
 u64 watch_hash_of(std::string_view key);
-/// The slot of `key` in the table of WATCH, as docs/build-on/FORMAT.md has it.
+/// The slot of `key` in the WATCH table, as specified in docs/build-on/FORMAT.md.
 u64 watch_slot_of(std::string_view key);
 
 }  // namespace snowflk::sim

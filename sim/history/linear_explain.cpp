@@ -11,18 +11,21 @@ namespace {
 /// The budget of steps is divided into this many shares, one for each attempt. An attempt that uses
 /// up its share proves nothing.
 constexpr u64 kTriesAtLeast = 100;
-/// A search needs some steps for each operation, so a long history has more of them.
+/// Extra budget per operation, since a search needs a few steps for each.
 constexpr u64 kStepsByOperation = 4;
-/// How many operations are near enough to be tried first; then the square of it, its cube ...
+/// How many operations near the failure to try first. Each retry multiplies the count by this.
 constexpr u64 kNear = 4;
 
-/// Whether a command can bring a key to a few values only, however often it is repeated.
+/// Returns true if repeating the command produces only a few distinct values, unlike INCR or
+/// APPEND.
 bool writes_few_values(Verb verb) {
   constexpr auto kOthers = std::to_array(
       {Verb::append, Verb::incr, Verb::decr, Verb::incrby, Verb::decrby, Verb::of_keyspace});
   return std::ranges::find(kOthers, verb) == kOthers.end();
 }
 
+/// Minimizes a counterexample by relaxing operations: a relaxed operation may or may not take
+/// effect, and its reply is ignored. Those that cannot be relaxed form the counterexample.
 class Explainer {
  public:
   Explainer(const LinearProblem& problem, LinearSearch& search, std::span<const u32> members,
@@ -56,13 +59,13 @@ class Explainer {
     return problem_.operations[all_.members[member]];
   }
 
-  /// The part of an operation that the explanation need not name. `repeated` costs the search far
-  /// less than `optional`, because an order cannot use such an operation up.
+  /// How to treat an operation that is excluded from the counterexample. `repeated` is far cheaper
+  /// to search than `optional`, because the search need not track whether it was used.
   [[nodiscard]] Part relaxed(u32 member) const {
     return writes_few_values(operation(member).command.verb) ? Part::repeated : Part::optional;
   }
 
-  /// The history up to the event `end`. What had not returned by then is relaxed.
+  /// Returns the history's prefix up to event `end`. Operations still pending then are relaxed.
   [[nodiscard]] Some beginning(u64 end) const {
     Some some;
     for (u32 member = 0; member < all_.members.size(); ++member) {
@@ -75,9 +78,9 @@ class Explainer {
     return some;
   }
 
-  /// The shortest beginning of the history that has no order. It may end after `blocked_at`,
-  /// because the search compares replies of operations that have not returned yet. But it is likely
-  /// to end soon after it, so the first beginnings to try are short.
+  /// Returns the shortest non-linearizable prefix. It may end after `blocked_at`, because the
+  /// search also checks the replies of operations that have not returned yet. It usually ends soon
+  /// after, so this uses an exponential search.
   Some shortest_beginning(u64 blocked_at) {
     std::vector<u64> returns;
     for (u32 member = 0; member < all_.members.size(); ++member) {
@@ -89,7 +92,7 @@ class Explainer {
     std::ranges::sort(returns);
     Some shortest = all_;
     std::size_t first = 0;
-    std::size_t end = returns.size();  // the beginning that ends here has no order
+    std::size_t end = returns.size();  // the prefix that ends here is not linearizable
     std::size_t stride = 1;
     while (first < end) {
       const std::size_t middle = first + (end - first) / 2;
@@ -106,8 +109,8 @@ class Explainer {
     return shortest;
   }
 
-  /// Relaxes the operations with this part as long as there is still no order: first all at once,
-  /// then in halves, and so on. Returns those that are needed as they are.
+  /// Relaxes the operations marked `part` while the history stays non-linearizable: first all at
+  /// once, then in halves, and so on. Returns those that cannot be relaxed.
   std::vector<u32> relax_all(Part part) {
     std::vector<u32> needed;
     for (u32 member = 0; member < all_.members.size(); ++member) {
@@ -117,7 +120,7 @@ class Explainer {
     return needed;
   }
 
-  /// When the operation was invoked that returned at `returned`.
+  /// Returns the invocation event of the operation that returned at event `returned`.
   [[nodiscard]] u64 invocation_of(u64 returned) const {
     for (u32 member = 0; member < all_.members.size(); ++member) {
       if (operation(member).returned == returned) return operation(member).invoked;
@@ -125,7 +128,7 @@ class Explainer {
     return returned;
   }
 
-  /// The required operations, those first that returned closest to one of the two events.
+  /// Returns the required operations, sorted by the distance of their return from either event.
   [[nodiscard]] std::vector<u32> nearest_first(u64 one, u64 other) const {
     std::vector<u32> required;
     for (u32 member = 0; member < all_.members.size(); ++member) {
@@ -139,9 +142,9 @@ class Explainer {
     return required;
   }
 
-  /// The operations to name are likely to be near the one whose return no order got past. This
-  /// shortcut to them needs no search of the whole history, which may take more steps than an
-  /// attempt has.
+  /// Relaxes all operations except those near the return at which the search got stuck, where the
+  /// counterexample usually lies. This avoids searching the whole history, which may exceed the
+  /// budget of one attempt.
   void relax_all_but_near(u64 blocked_at) {
     const u64 begun = invocation_of(blocked_at);
     const std::vector<u32> required = nearest_first(begun, blocked_at);
@@ -160,9 +163,9 @@ class Explainer {
     }
   }
 
-  /// A past with many different values is costly even if it is relaxed. A plain set of the only key
-  /// makes it irrelevant, so this tries to begin at the first such set among `near` that returned
-  /// before `begun`.
+  /// A prefix with many distinct values is expensive even when relaxed. In a single-key history, an
+  /// unconditional SET makes earlier operations irrelevant, so try to start at the first such SET
+  /// in `near` that returned before `begun`.
   bool begin_at_set(std::vector<Part> parts, std::span<const u32> near, u64 begun) {
     std::optional<u32> first;
     for (const u32 member : near) {
@@ -183,7 +186,7 @@ class Explainer {
     return true;
   }
 
-  /// Goes on with these parts if they have no order.
+  /// Adopts `parts` if the history is still non-linearizable with them.
   bool adopt(const std::vector<Part>& parts) {
     const Some some{.members = all_.members, .parts = parts};
     if (!has_no_order(some)) return false;
@@ -215,7 +218,8 @@ class Explainer {
   const LinearProblem& problem_;
   LinearSearch& search_;
   Some all_;
-  std::optional<u32> first_set_;  // What came before it is left out, so it must stay required.
+  // Operations before this SET are omitted, so it must stay required.
+  std::optional<u32> first_set_;
   u64 steps_max_;
   u64 steps_each_;
   u64 steps_ = 0;

@@ -1,4 +1,4 @@
-// Picks the few operations that show why a history has no valid order.
+// Reduces a non-linearizable history to a small counterexample.
 #pragma once
 
 #include <span>
@@ -9,15 +9,15 @@
 namespace snowflk::sim {
 
 struct Explanation {
-  /// They have no valid order, whether the others took effect within their time or not. In the
-  /// order of invocation.
+  /// Operations that cannot be linearized, whether or not the others took effect. In invocation
+  /// order.
   std::vector<OperationId> operations;
   u64 steps = 0;
 };
 
-/// The set is small, but not always the smallest: it is reduced for about `steps_max` steps, and
-/// twenty for each member. `blocked_at` comes from the search. REQUIRES: `members` have no valid
-/// order.
+/// Returns a small, but not always minimal, counterexample. The budget is about `steps_max` search
+/// steps plus twenty per operation. `blocked_at` comes from the failed search. REQUIRES: `members`
+/// is not linearizable.
 Explanation explain(const LinearProblem& problem, LinearSearch& search,
                     std::span<const u32> members, std::span<const Part> parts, u64 blocked_at,
                     u64 steps_max);

@@ -64,7 +64,7 @@ std::span<const u32> LinearProblem::partition(std::size_t at) const {
 
 namespace {
 
-/// The keys that must be judged together, as a union-find forest with path halving.
+/// Groups the keys that must be checked together: a union-find forest with path halving.
 class Joined {
  public:
   explicit Joined(u32 count) : parents_(count) { std::iota(parents_.begin(), parents_.end(), 0U); }
@@ -99,7 +99,7 @@ Part part_of(const Operation& operation, const Command& command) {
   return Part::left_out;
 }
 
-/// The value in "$1\r\nx\r\n"; nothing if `reply` is no bulk string.
+/// Returns the contents of a bulk string such as "$1\r\nx\r\n", or nullopt for other replies.
 std::optional<std::string_view> bulk_value(std::string_view reply) {
   const std::size_t line = reply.find("\r\n");
   if (!reply.starts_with('$') || line == std::string_view::npos) return std::nullopt;
@@ -109,8 +109,8 @@ std::optional<std::string_view> bulk_value(std::string_view reply) {
   return reply.substr(line + 2, static_cast<u64>(*size));
 }
 
-/// Marks the operations that can be judged by comparing two numbers: most operations of most
-/// histories.
+/// Marks plain GETs and SETs. They make up most histories, and the search handles them by value id
+/// without running the model.
 void mark_plain(LinearOperation& operation, ValueTable& values) {
   const Command& command = operation.command;
   if (command.verb == Verb::set && command.when == SetWhen::always && !command.returns_old &&
@@ -235,7 +235,8 @@ class Builder {
     distribute(roots, sizes);
   }
 
-  /// `ends[root + 1]` is the number of operations of `root`. A counting sort, because it is stable.
+  /// Groups the operations by partition with a stable counting sort. On entry, `ends[root + 1]` is
+  /// the size of the partition `root`.
   void distribute(const std::vector<u32>& roots, std::vector<u32>& ends) {
     for (std::size_t at = 1; at < ends.size(); ++at) {
       const bool empty = ends[at] == 0;

@@ -1,12 +1,14 @@
-// A history prepared for the search: commands are parsed, keys and values are numbered, and
-// operations are partitioned by key.
+// A history preprocessed for the linearizability search: commands are parsed, keys and values are
+// interned, and operations are partitioned by key. An interned key is called a cell.
 //
-// Linearizability is local (Herlihy, Wing 1990, theorem 1): a history is linearizable if the part
-// of each object is. A key is an object. A command of several keys joins them into one object, and
-// DBSIZE joins all keys. So the search gets many short histories in place of a long one.
+// Linearizability is local (Herlihy, Wing 1990, theorem 1): a history is linearizable if each
+// object's subhistory is. Each key is an object. A multi-key command merges its keys into one
+// object, and DBSIZE merges all keys. The search thus gets many short histories instead of one long
+// one.
 //
-// A history does not tell the log's time. So a key with a deadline may expire at any moment: each
-// command that may give one is followed by an operation of unknown outcome, its expiry.
+// A history does not include log timestamps, so a key with a TTL may expire at any time. To model
+// this, each command that may set a TTL is followed by a synthetic expiry operation of unknown
+// outcome.
 #pragma once
 
 #include <array>
@@ -20,18 +22,18 @@
 
 namespace snowflk::sim {
 
-/// The number of a value. Equal texts have equal numbers; zero means no value.
+/// The id of an interned value. Equal strings have equal ids; zero means no value.
 using ValueId = u32;
 inline constexpr ValueId kAbsent = 0;
-/// In a search, the value of a key that has a deadline also has this bit.
+/// Flag set in a key's ValueId during the search if the key has a TTL.
 inline constexpr ValueId kWithDeadline = 1U << 31;
 
-/// Numbers texts in the order in which they first appear.
+/// Interns strings, assigning ids in order of first appearance.
 class ValueTable {
  public:
   ValueTable();
   ValueId intern(std::string_view value);
-  /// Borrowed until the next intern(). REQUIRES: id is not kAbsent.
+  /// The result is valid until the next intern(). REQUIRES: id is not kAbsent.
   [[nodiscard]] std::string_view text(ValueId id) const;
   [[nodiscard]] u32 size() const { return static_cast<u32>(ends_.size()); }
 
@@ -47,46 +49,47 @@ class ValueTable {
 enum class Part : u8 {
   required,  // it took effect between its invocation and its return
   optional,  // it took effect after its invocation, or never: its outcome is unknown
-  repeated,  // it took effect as often as may help between invocation and return, or never
+  repeated,  // it may take effect any number of times between invocation and return, or never
   left_out,  // the search ignores it
 };
-/// Whether an order may do without the operation, and its reply does not count.
+/// Returns true if a linearization may omit the operation and ignore its reply.
 constexpr bool is_free(Part part) { return part == Part::optional || part == Part::repeated; }
 
 struct LinearOperation {
   Command command;
   OperationId id;
   u64 invoked = 0;   // event numbers
-  u64 returned = 0;  // kNoEvent: optional
+  u64 returned = 0;  // kNoEvent if the outcome is unknown
   std::string_view reply;
-  u32 first_cell = 0;  // into LinearProblem::cells, command.key_count() of them
+  u32 first_cell = 0;  // index of the first of its keys in LinearProblem::cells
   Part part = Part::left_out;
   bool any_reply = false;     // the reply was not recorded
   bool plain_set = false;     // SET key value, the reply was OK or is unknown
   bool plain_get = false;     // GET key, and the reply was a value or nil
-  bool never_writes = false;  // as its command or its reply shows
-  bool is_expiry = false;     // It has the id of the operation that it follows.
+  bool never_writes = false;  // a read, or its reply shows that it changed nothing
+  bool is_expiry = false;     // synthetic key expiry; `id` is the command that set the TTL
   ValueId value = kAbsent;    // the value of a plain set or get
 };
 
-/// All operations of a history, and which of them must be judged together. Borrows the history.
+/// All operations of a history, in partitions that can be checked independently. Points into the
+/// history.
 struct LinearProblem {
   std::vector<LinearOperation> operations;  // in the order of invocation
   std::vector<std::string_view> words;      // the words of all commands
-  std::vector<u32> cells;                   // the keys of all commands, by number
-  std::vector<ValueId> given;               // for each cell of an MSET: the value written to it
+  std::vector<u32> cells;                   // the interned keys of all commands
+  std::vector<ValueId> given;               // parallel to `cells`: the value that an MSET writes
   u32 key_count = 0;
-  ValueTable keys;  // The number of a key there is its cell + 1.
+  ValueTable keys;  // a key's id in this table is its cell + 1
   std::list<std::array<std::string_view, 2>> expiry_words;
-  bool is_simple = true;    // as all commands are
-  bool needs_time = false;  // as some command does
+  bool is_simple = true;    // every command satisfies Command::is_simple()
+  bool needs_time = false;  // some command's effect depends on the current time
   ValueTable values;
-  std::vector<u32> members;         // operations, partition after partition
-  std::vector<u32> partition_ends;  // into members
+  std::vector<u32> members;         // indexes into `operations`, grouped by partition
+  std::vector<u32> partition_ends;  // end offset of each partition in `members`
   u64 skipped = 0;                  // operations that the model does not know
 
   [[nodiscard]] std::size_t partition_count() const { return partition_ends.size(); }
-  /// Numbers of operations, in the order of invocation.
+  /// Returns one partition as indexes into `operations`, in invocation order.
   [[nodiscard]] std::span<const u32> partition(std::size_t at) const;
   [[nodiscard]] u32 cell(const LinearOperation& operation, std::size_t key) const {
     return cells[operation.first_cell + key];

@@ -52,8 +52,8 @@ Furthest LinearSearch::furthest(std::span<const u32> members, std::span<const Pa
   Trail& trail = trail_.emplace(Trail{.best = {}, .patience = patience});
   Judgement last = run(members, parts, steps_max).judgement;
   trail.best.judgement = last;
-  // The hints see a stale read coming, and stop at the write before it. The order goes on up to the
-  // read itself.
+  // The register hints prune at the write that makes a later read stale. Search again with less
+  // pruning, to extend the partial linearization up to the read itself.
   if (last != Judgement::linearizable && hints_.on()) {
     trail.is_wary = true;
     last = run(members, parts, steps_max).judgement;
@@ -65,8 +65,8 @@ Furthest LinearSearch::furthest(std::span<const u32> members, std::span<const Pa
   return best;
 }
 
-/// Keeps the operations taken if they are the best order so far. `limit` is the first return of
-/// the others. False: the search has lost its patience.
+/// Saves the current partial linearization if it is the best so far. `limit` is the earliest
+/// remaining return. Returns false if the search has gone too long without progress.
 bool LinearSearch::follow(u64 limit, u64 furthest_limit) {
   if (!trail_) return true;
   Furthest& best = trail_->best;
@@ -82,7 +82,8 @@ bool LinearSearch::follow(u64 limit, u64 furthest_limit) {
   return steps_ - trail_->progress_at < trail_->patience;
 }
 
-/// Operations that can be repeated add no configurations but the values that they write.
+/// Returns true if bounded passes are worthwhile. Repeatable single-key operations do not need
+/// them, since they add only one configuration per value written.
 bool LinearSearch::needs_bound() const {
   return std::ranges::any_of(optional_, [&](u32 member) {
     return parts_[member] == Part::optional || operation(member).command.key_count() != 1;
@@ -121,7 +122,7 @@ void LinearSearch::clean_up() {
   members_ = {};
 }
 
-// ---- The list --------------------------------------------------------------------------------
+// ---- The linked list of calls and returns ----
 
 void LinearSearch::link(u64 event, u32 member, bool is_call) {
   const u32 last = static_cast<u32>(entries_.size() - 1);
@@ -212,9 +213,10 @@ void LinearSearch::put_back(u32 member) {
   open_ += 1;
 }
 
-// ---- The steps -------------------------------------------------------------------------------
+// ---- Search steps and backtracking ----
 
-/// Each bucket has two slots; the older entry is overwritten. False: the configuration is known.
+/// Inserts into the two-way memo table, evicting the bucket's older entry. Returns false if the
+/// configuration is already there.
 bool LinearSearch::remember(Fingerprint configuration) {
   const u64 bucket = mix64(configuration.low) & (memo_.size() - 1) & ~u64{1};
   if (memo_[bucket] == configuration || memo_[bucket + 1] == configuration) return false;
@@ -223,8 +225,8 @@ bool LinearSearch::remember(Fingerprint configuration) {
   return true;
 }
 
-/// Remembers the present configuration and returns whether it is new. The table grows with the
-/// search: most searches are short, but a long one that forgets takes exponentially more steps.
+/// Memoizes the current configuration and returns true if it is new. The table grows on demand:
+/// most searches are short, but evictions make a long one exponentially slower.
 bool LinearSearch::first_visit() {
   const auto& [cells, taken] = configuration_;
   if (!remember({.high = cells.high ^ taken.high, .low = cells.low ^ taken.low})) return false;
@@ -246,7 +248,7 @@ u32 LinearSearch::first_return() const {
   return at;
 }
 
-/// The most urgent write: the one that returns first or, if the hints know more, the one whose
+/// Returns the most urgent write: the one that returns first or, with register hints, the one whose
 /// value is needed first.
 u32 LinearSearch::due_call(u32 limit) const {
   if (!hints_.on()) return calls_[entries_[limit].member];
@@ -261,8 +263,8 @@ u32 LinearSearch::due_call(u32 limit) const {
   return due;
 }
 
-/// Whether an operation that may be repeated can no longer come once `op` is taken, because it
-/// returned before `op` was invoked.
+/// Returns true if linearizing `op` rules out a repeatable operation that returned before `op` was
+/// invoked.
 bool LinearSearch::ends_chance(const LinearOperation& op) const {
   const auto next = std::ranges::lower_bound(chances_end_, newest_);
   return next != chances_end_.end() && *next < op.invoked;
@@ -275,14 +277,14 @@ u32 LinearSearch::round_of(u32 entry, u32 due, u32 limit) const {
   return entry == due ? kRoundDue : kRoundRest;
 }
 
-/// Whether a read still needs the value that a write has just replaced for good.
+/// Returns true if a remaining read needs the overwritten value and no remaining write restores it.
 bool LinearSearch::is_dead_end(ValueId overwritten) const {
   if (!hints_.on() || !hints_.still_wanted(overwritten)) return false;
   return !trail_ || !trail_->is_wary || hints_.read_until(overwritten) < trail_->best.blocked_at;
 }
 
-/// Takes the operation if the model allows it and the configuration is new; otherwise changes
-/// nothing.
+/// Linearizes the operation if the model allows it and the resulting configuration is new.
+/// Otherwise changes nothing and returns false.
 bool LinearSearch::take(u32 member, u32 round, u32 optional) {
   steps_ += 1;
   const LinearOperation& op = operation(member);
@@ -318,7 +320,7 @@ bool LinearSearch::take(u32 member, u32 round, u32 optional) {
   return true;
 }
 
-/// Takes the next possible call before the first return, starting at `choice`.
+/// Linearizes the next viable candidate, starting at `choice`. Returns false if there is none.
 bool LinearSearch::take_call(Choice& choice, u32 limit) {
   for (; choice.round <= kRoundRest; choice = {choice.round + 1, entries_[kHead].next}) {
     const u32 due = choice.round >= kRoundDue ? due_call(limit) : kNone;
@@ -346,8 +348,8 @@ LinearSearch::Taken LinearSearch::give_back_last() {
   return last;
 }
 
-/// Undoes the last choice that had alternatives, and sets the arguments to the next one. False:
-/// none left.
+/// Backtracks to the last choice with alternatives, and points the arguments at the next one.
+/// Returns false if the search is exhausted.
 bool LinearSearch::give_back(Choice& choice, u32& optional) {
   while (!taken_.empty()) {
     const Taken last = give_back_last();
@@ -356,8 +358,8 @@ bool LinearSearch::give_back(Choice& choice, u32& optional) {
       optional = last.optional + 1;
       return true;
     }
-    // An operation that changes nothing hinders no other. Taking it as soon as possible leaves
-    // every order of the rest open, so there is no other branch to try.
+    // A read-only operation cannot block any other, so linearizing it as early as possible loses no
+    // solutions. There is no alternative to try.
     if (last.round == kRoundReads) continue;
     choice = Choice{.round = last.round, .entry = entries_[calls_[last.member]].next};
     optional = 0;

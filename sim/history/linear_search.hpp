@@ -1,21 +1,20 @@
-// The search for a valid order: the algorithm of Wing and Gong, with Lowe's memory of visited
-// configurations.
+// The search for a linearization: Wing and Gong's backtracking algorithm, with Lowe's memoization
+// of visited configurations.
 //
 // J. M. Wing, C. Gong, "Testing and verifying concurrent objects", JPDC 17 (1993); G. Lowe,
-// "Testing for linearizability", CCPE 29 (2017). An operation may come next if it was invoked
-// before the first return of the remaining operations. The search takes one that the model allows,
-// removes it from the list, and goes on. If it can take none, it puts the last one back and tries
-// the next.
+// "Testing for linearizability", CCPE 29 (2017). An operation is a candidate to come next if it was
+// invoked before the earliest return among the remaining operations. The search takes (linearizes)
+// a candidate that the model allows and removes it from the list. If there is none, it backtracks.
 //
-// We differ from them in two points:
-// - A configuration (the operations taken and the state) is remembered as a 128-bit fingerprint
-//   that each step updates, not as a set with one bit per operation. So memory is bounded, and a
-//   step costs the same in long histories. A forgotten configuration is harmless: it is searched
-//   again. Mistaking one configuration for another would need a collision of 128 bits.
+// This implementation differs in two ways:
+// - A configuration (the linearized operations and the model state) is memoized as an incrementally
+//   updated 128-bit fingerprint rather than a bitset. Memory is bounded, and the cost of a step
+//   does not grow with the history. An evicted configuration is merely searched again; a wrong
+//   verdict would need a 128-bit collision.
 // - An operation of unknown outcome may have taken effect almost anywhere, or never, so each one
-//   doubles the search space. At first they are taken only where they matter to a waiting call
-//   (linear_search_optional.cpp). That finds nearly every existing order in a few steps per
-//   operation. Only a search without this bound can prove that there is no order.
+//   doubles the search space. Bounded passes first place them only where they affect a candidate
+//   (linear_search_optional.cpp), which finds nearly every linearization in a few steps per
+//   operation. Only the final, unbounded pass can prove that none exists.
 #pragma once
 
 #include <optional>
@@ -32,49 +31,50 @@ SNOWFLK_ENUM(Judgement, linearizable, not_linearizable, undecided);
 
 struct Found {
   Judgement judgement = Judgement::undecided;
-  u64 steps = 0;      // operations that the deciding search tried
-  u64 steps_all = 0;  // the same of all searches, with and without bounds
-  /// The furthest return that no order got past. Every prefix of the history that ends before it
-  /// has an order.
+  u64 steps = 0;      // operations tried by the last pass
+  u64 steps_all = 0;  // operations tried by all passes
+  /// The return event that no partial linearization got past. Every prefix of the history that ends
+  /// before it is linearizable.
   u64 blocked_at = 0;
 };
 
-/// A legal order that gets past as many returns as a search could, and is as long as it could find.
+/// The best partial linearization found: it passes the most returns and, among those, is the
+/// longest.
 struct Furthest {
-  Judgement judgement = Judgement::undecided;  // of all members
-  std::vector<u32> order;                      // places in the members
-  u64 blocked_at = 0;      // the first return that it does not get past; kNoEvent: it is whole
-  u32 open = UINT32_MAX;   // how many required operations it lacks
-  bool is_proven = false;  // no order gets further
+  Judgement judgement = Judgement::undecided;  // verdict for the whole partition
+  std::vector<u32> order;                      // indexes into `members`
+  u64 blocked_at = 0;      // first return that it does not pass; kNoEvent if complete
+  u32 open = UINT32_MAX;   // number of required operations not in `order`
+  bool is_proven = false;  // no partial linearization gets further
 };
 
-/// Runs one search after another in the same memory.
+/// Runs successive searches, reusing its buffers.
 class LinearSearch {
  public:
   /// `memo_slots_max`: how many configurations can be remembered, a power of two, 16 bytes each.
   LinearSearch(LinearProblem& problem, u64 memo_slots_max);
 
-  /// Looks for an order of `members` (in the order of invocation), each treated as `parts` says.
-  /// The result is undecided if the search without bounds takes `steps_max` steps. Up to four
-  /// searches with bounds come before it, and each may take an eighth of that.
+  /// Searches for a linearization of `members` (given in invocation order), treating each as
+  /// `parts` says. The result is undecided if the unbounded pass reaches `steps_max` steps. Up to
+  /// four bounded passes precede it, each with an eighth of that budget.
   Found run(std::span<const u32> members, std::span<const Part> parts, u64 steps_max);
-  /// Like run(), but it keeps the order that got furthest. A search also ends once it has taken
-  /// `patience` steps without getting further.
+  /// Like run(), but returns the best partial linearization. A pass also stops after `patience`
+  /// steps without progress.
   Furthest furthest(std::span<const u32> members, std::span<const Part> parts, u64 steps_max,
                     u64 patience);
 
  private:
   static constexpr u32 kNone = UINT32_MAX;
   static constexpr u32 kHead = 0;
-  static constexpr u32 kRoundReads = 0;
-  static constexpr u32 kRoundWhole = 1;
-  static constexpr u32 kRoundDue = 2;
-  static constexpr u32 kRoundRest = 3;
+  static constexpr u32 kRoundReads = 0;  // operations that never write
+  static constexpr u32 kRoundWhole = 1;  // mostly writes whose reads can all follow at once
+  static constexpr u32 kRoundDue = 2;    // the most urgent write
+  static constexpr u32 kRoundRest = 3;   // all other candidates
 
   /// A call or a return of a required operation, in a doubly linked list in the order of events.
   struct Entry {
     u64 event = 0;
-    u32 member = 0;  // place in `members`
+    u32 member = 0;  // index into `members_`
     u32 next = 0;
     u32 previous = 0;
     bool is_call = false;
@@ -87,24 +87,24 @@ class LinearSearch {
   };
   struct Configuration {
     Fingerprint cells;
-    Fingerprint taken;  // the operations, and the number of the search
+    Fingerprint taken;  // the linearized operations, salted with the pass number
   };
   struct Taken {
     u32 member = 0;
-    u32 undo = 0;          // the number of changed cells before it
-    u32 optional = kNone;  // its place in `optional_`, or none
-    u32 round = 0;         // the round that found it, if it is required
-    u64 newest = 0;        // `newest_` before it
-    u32 idle = 0;          // optional ones in a row, up to this one, that matter to no call
-    Configuration before;  // the configuration without it
+    u32 undo = 0;          // size of the undo log `changes_` before this operation
+    u32 optional = kNone;  // index into `optional_`, or kNone
+    u32 round = 0;         // for a required operation, the round that chose it
+    u64 newest = 0;        // previous value of `newest_`
+    u32 idle = 0;          // consecutive optional operations, ending here, that affect no candidate
+    Configuration before;  // the configuration before this operation
   };
-  /// The position of the search among the calls before the first return. It goes through them in
-  /// rounds: first operations that never write, then writes, the likely ones first.
+  /// A cursor over the candidates for the next operation. They are tried in rounds: first
+  /// operations that never write, then writes, the most promising first.
   struct Choice {
     u32 round = 0;
     u32 entry = kHead;
   };
-  /// A call before the first return, and its effect if it came next.
+  /// A candidate operation, and its effect if it were linearized next.
   struct Waiting {
     u32 member = 0;
     bool allowed = false;
@@ -115,14 +115,14 @@ class LinearSearch {
     ValueId before = kAbsent;
     ValueId after = kAbsent;
   };
-  /// The effect of a one-key operation on that key's value, from the last time it was tried on it.
+  /// The cached effect of a single-key operation on one value of its key.
   struct Effect {
-    u32 operation = kNone;  // its number in the problem
+    u32 operation = kNone;  // index into LinearProblem::operations
     ValueId before = kAbsent;
     ValueId after = kAbsent;
-    bool fits = false;  // the reply was the recorded one
+    bool fits = false;  // the model's reply matched the recorded one
   };
-  /// The same for an operation of any keys, by the values of all cells.
+  /// The cached effect of a multi-key operation, keyed by the fingerprint of all values.
   struct WideEffect {
     u32 operation = kNone;
     bool fits = false;
@@ -132,13 +132,13 @@ class LinearSearch {
   };
   static constexpr u64 kEffectSlots = 4096;
   static constexpr u64 kMemoSlotsFirst = 1024;
-  /// What furthest() keeps while its searches run.
+  /// State that furthest() keeps across passes.
   struct Trail {
     Furthest best;
     u64 patience = 0;
-    u64 progress_at = 0;     // the step at which this search last got further
-    std::size_t shared = 0;  // so many operations of `taken_` begin the best order too
-    bool is_wary = false;    // the hints may cut only what cannot get further than the best order
+    u64 progress_at = 0;     // the step at which this pass last made progress
+    std::size_t shared = 0;  // length of the common prefix of `taken_` and `best.order`
+    bool is_wary = false;    // hints may prune only branches that cannot beat `best`
   };
   friend struct SearchState;
   friend class SearchKeyspace;
@@ -189,38 +189,38 @@ class LinearSearch {
   LinearProblem& problem_;
   std::span<const u32> members_;
   std::vector<Part> parts_;
-  std::vector<Entry> entries_;  // entry 0 is the head; each member has a call and a return
-  std::vector<u32> calls_;      // entry of a member's call
-  std::vector<u32> returns_;    // entry of a member's return
-  std::vector<u32> optional_;   // members of unknown outcome, in the order of invocation
-  std::vector<u32> twin_;       // for each of `optional_`: the one before it with equal words
+  std::vector<Entry> entries_;  // entry 0 is the list head; then all calls and returns
+  std::vector<u32> calls_;      // index in `entries_` of each operation's call
+  std::vector<u32> returns_;    // index in `entries_` of each operation's return
+  std::vector<u32> optional_;   // operations that may be omitted, in invocation order
+  std::vector<u32> twin_;       // parallel to `optional_`: the previous identical command
   std::vector<bool> optional_taken_;
-  std::vector<u64> chances_end_;  // the returns of the repeated members, ascending
-  std::vector<u64> last_chance_;  // by place in `optional_`: the last return up to there
-  std::vector<Waiting> waiting_;  // the waiting calls, before an optional operation is taken
+  std::vector<u64> chances_end_;  // return events of the repeatable operations, ascending
+  std::vector<u64> last_chance_;  // parallel to `optional_`: running maximum of return events
+  std::vector<Waiting> waiting_;  // the candidates' effects before taking an optional operation
   std::vector<Taken> taken_;
   std::vector<Changed> changes_;
   std::vector<ValueId> cells_;       // the value of each key
-  std::vector<bool> marked_cells_;   // used by drop_unseen; all false between runs
-  std::vector<bool> marked_values_;  // likewise
-  std::vector<u64> near_;            // by cell: equals `near_now_` if a waiting call uses it
+  std::vector<bool> marked_cells_;   // scratch for `drop_unseen()`; all false between runs
+  std::vector<bool> marked_values_;  // scratch, like `marked_cells_`
+  std::vector<u64> near_;            // per key: equals `near_now_` if a candidate uses the key
   u64 near_now_ = 0;
-  bool all_near_ = false;  // a waiting call uses all keys
+  bool all_near_ = false;  // some candidate uses all keys
   RegisterHints hints_;
   std::optional<Trail> trail_;
   u64 memo_slots_max_;
   u64 visited_ = 0;  // configurations that this search has put into memo_
   std::vector<Fingerprint> memo_;
-  std::vector<Effect> effects_;           // by operation and value; a slot keeps the last one
-  std::vector<WideEffect> wide_effects_;  // likewise; empty until a search is long
+  std::vector<Effect> effects_;           // direct-mapped cache, keyed by operation and value
+  std::vector<WideEffect> wide_effects_;  // direct-mapped cache, allocated only in long searches
   std::string reply_;
   Configuration configuration_;
-  u64 present_ = 0;  // cells that hold a value
-  u64 newest_ = 0;   // the last invocation of the required operations taken
+  u64 present_ = 0;  // number of keys that exist
+  u64 newest_ = 0;   // latest invocation among the linearized required operations
   u64 generation_ = 0;
   u64 steps_ = 0;
-  u32 idle_max_ = kAnyIdle;  // the most that Taken::idle may be; kAnyIdle: no limit
-  u32 open_ = 0;             // required operations that are not taken
+  u32 idle_max_ = kAnyIdle;  // limit on `Taken::idle`; `kAnyIdle` in the unbounded pass
+  u32 open_ = 0;             // required operations not yet linearized
 };
 
 }  // namespace snowflk::sim

@@ -7,7 +7,7 @@
 
 namespace snowflk::sim {
 
-/// The cells of one operation, in the form that the model's run() expects.
+/// Adapts the values of one operation's keys to the model's CommandState concept.
 struct SearchState {
   LinearSearch& search;
   const LinearOperation& operation;
@@ -26,7 +26,7 @@ struct SearchState {
   [[nodiscard]] std::size_t size() const { return search.present_; }
 };
 
-/// All cells, for a history that run() is not enough for.
+/// Adapts all keys to ModelKeyspace, for histories that need keyspace_model.hpp.
 class SearchKeyspace final : public ModelKeyspace {
  public:
   explicit SearchKeyspace(LinearSearch& search) : search_(search), problem_(search.problem_) {}
@@ -46,7 +46,7 @@ class SearchKeyspace final : public ModelKeyspace {
       if (search_.cells_[cell] != kAbsent) all.emplace_back(problem_.keys.text(cell + 1));
     }
     std::ranges::sort(all);
-    search_.steps_ += all.size();  // Steps bound the time of a search.
+    search_.steps_ += all.size();  // Charge the scan to the step budget.
     return all;
   }
   void put(std::string_view key, std::string_view value, i64 deadline) override {
@@ -73,7 +73,7 @@ void LinearSearch::assign(u32 cell, ValueId value) {
   cells_[cell] = value;
 }
 
-/// Restores the cells to their state after `count` changes, and the configuration of that time.
+/// Rolls the undo log back to `count` entries, and restores `configuration`.
 void LinearSearch::undo_to(std::size_t count, const Configuration& configuration) {
   while (changes_.size() > count) {
     const auto [cell, before, after] = changes_.back();
@@ -85,8 +85,8 @@ void LinearSearch::undo_to(std::size_t count, const Configuration& configuration
   configuration_ = configuration;
 }
 
-/// Applies the operation to the cells. False: the model gives another reply; the cells may have
-/// changed.
+/// Applies the operation. Returns false if the model's reply differs from the recorded one; the
+/// caller must then undo any changes.
 bool LinearSearch::allowed(u32 member) {
   const LinearOperation& op = operation(member);
   const bool any_reply = op.any_reply || is_free(parts_[member]);
@@ -102,8 +102,8 @@ bool LinearSearch::allowed(u32 member) {
   if (op.command.key_count() != 1 || op.command.has(Command::kCoversAll)) {
     return apply_wide(member) || any_reply;
   }
-  // The effect of a one-key command depends only on the key's value. A search that comes back to
-  // the same value need not build the same texts again.
+  // The effect of a single-key command depends only on the key's value, so cache it instead of
+  // running the model again.
   const u32 cell = problem_.cell(op, 0);
   const ValueId before = cells_[cell];
   const u64 slot = mix64((u64{members_[member]} << 32) | before) & (kEffectSlots - 1);
@@ -118,7 +118,8 @@ bool LinearSearch::allowed(u32 member) {
   return any_reply || effect.fits;
 }
 
-/// Like replies_as_recorded(). A long search comes back to the same values in many orders.
+/// A caching replies_as_recorded() for multi-key operations. A long search reaches the same values
+/// through many orders.
 bool LinearSearch::apply_wide(u32 member) {
   if (steps_ < kEffectSlots) return replies_as_recorded(operation(member));
   wide_effects_.resize(kEffectSlots);
@@ -132,7 +133,7 @@ bool LinearSearch::apply_wide(u32 member) {
   const std::size_t first = changes_.size();
   const u64 steps = steps_;
   const bool fits = replies_as_recorded(operation(member));
-  constexpr std::size_t kChangesMax = 64;  // This bounds the memory of all slots.
+  constexpr std::size_t kChangesMax = 64;  // bounds the cache's memory
   if (changes_.size() - first > kChangesMax) return fits;
   effect.operation = members_[member];
   effect.fits = fits;
@@ -142,8 +143,7 @@ bool LinearSearch::apply_wide(u32 member) {
   return fits;
 }
 
-/// Applies the operation to the cells by the model. Returns whether the model gives the recorded
-/// reply.
+/// Runs the operation on the model. Returns true if the reply matches the recorded one.
 bool LinearSearch::replies_as_recorded(const LinearOperation& op) {
   reply_.clear();
   if (!problem_.is_simple) {

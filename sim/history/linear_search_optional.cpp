@@ -1,4 +1,4 @@
-// Operations of unknown outcome: which can be ignored, and where the others are worth taking.
+// Pruning for operations of unknown outcome: which can be ignored, and where to try the others.
 #include <algorithm>
 
 #include "core/base/hash.hpp"
@@ -7,7 +7,7 @@
 namespace snowflk::sim {
 namespace {
 
-/// Sorting these brings operations with equal words together, in the order of their places.
+/// Sort key that groups identical commands, in their original order.
 struct WordsKey {
   u64 hash = 0;
   u32 place = 0;
@@ -26,9 +26,9 @@ WordsKey words_key(const LinearOperation& operation, u32 place) {
 
 // ---- Before the search -----------------------------------------------------------------------
 
-/// Drops plain writes of unknown outcome whose value nobody read. Wherever such a write stood,
-/// nobody looked before the next write, so the order without it is valid too. This only holds for
-/// keys with no commands but GET and SET: other commands may read a value without showing it.
+/// Drops plain writes of unknown outcome whose value nobody read. No read can lie between such a
+/// write and the next one, so any linearization stays valid without it. This holds only for keys
+/// that see nothing but GET and SET: other commands can depend on a value without returning it.
 void LinearSearch::drop_unseen() {
   const bool any = std::ranges::any_of(parts_, is_free);
   if (!any) return;
@@ -59,9 +59,9 @@ void LinearSearch::drop_unseen() {
   for (const u32 member : unseen) parts_[member] = Part::left_out;
 }
 
-/// Drops each operation that may be repeated if an earlier one with equal words can stand wherever
-/// it can. Those that returned before any required one was invoked can all stand at the beginning
-/// only, so a long past costs no more than its different commands.
+/// Drops a repeatable operation if an earlier identical command can be placed wherever it can.
+/// Those that returned before any required operation was invoked can only come first, so a long
+/// prefix reduces to its distinct commands.
 void LinearSearch::drop_needless_repeats() {
   std::vector<WordsKey> keys;
   u64 first_call = kNoEvent;
@@ -85,14 +85,14 @@ void LinearSearch::drop_needless_repeats() {
   }
 }
 
-/// If two operations of unknown outcome have equal words, the earlier one can stand wherever the
-/// later one can. So the later one is only considered once the earlier one is taken.
+/// Symmetry breaking: of two identical commands with unknown outcome, the earlier can be placed
+/// wherever the later can. So the later is considered only after the earlier is linearized.
 void LinearSearch::chain_twins() {
   std::vector<WordsKey> keys;
   keys.reserve(optional_.size());
   twin_.assign(optional_.size(), kNone);
   for (u32 place = 0; place < optional_.size(); ++place) {
-    if (parts_[optional_[place]] == Part::repeated) continue;  // never used up
+    if (parts_[optional_[place]] == Part::repeated) continue;  // can be used any number of times
     keys.push_back(words_key(operation(optional_[place]), place));
   }
   std::ranges::sort(keys);
@@ -131,10 +131,10 @@ void LinearSearch::note_waiting(u32 limit) {
   }
 }
 
-/// Whether the operation taken last makes a difference to a waiting call: the call has become
-/// possible, or its effect has changed. If not, the operation may as well be taken after that call.
-/// So there is an order in which each such operation comes as late as possible: directly before a
-/// call that it matters to, or before another operation of unknown outcome.
+/// Returns true if the last linearized operation enables a candidate or changes its effect. If not,
+/// it could equally come after that candidate. So it suffices to place each operation of unknown
+/// outcome as late as possible: directly before an operation that it affects, or before another one
+/// of unknown outcome.
 bool LinearSearch::matters() {
   return std::ranges::any_of(waiting_, [&](const Waiting& before) {
     const Waiting now = as_next(before.member);
@@ -142,7 +142,7 @@ bool LinearSearch::matters() {
   });
 }
 
-/// Whether the operation shares a key with a waiting call. If not, it matters to none of them.
+/// Returns true if the operation shares a key with a candidate, and so might affect it.
 bool LinearSearch::is_near(u32 member) const {
   const LinearOperation& op = operation(member);
   if (all_near_ || op.command.has(Command::kCoversAll)) return true;
@@ -160,8 +160,8 @@ bool LinearSearch::worth_taking() {
   return last.idle <= idle_max_;
 }
 
-/// Takes the next possible operation of unknown outcome, starting at place `from`, that was invoked
-/// before the first return.
+/// Linearizes the next viable operation of unknown outcome, from index `from` in `optional_`, that
+/// was invoked before the earliest remaining return.
 bool LinearSearch::take_optional(u32 from, u32 limit) {
   if (idle_max_ != kAnyIdle) note_waiting(limit);
   const auto open = std::ranges::lower_bound(last_chance_, newest_);

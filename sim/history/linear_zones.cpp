@@ -19,14 +19,14 @@ constexpr i64 kForever = INT64_MAX;
 
 /// What the history says about the time in which a key held a value.
 struct Zone {
-  std::size_t begin = 0;  // its uses
+  std::size_t begin = 0;  // [begin, end) is the value's range in `uses_`
   std::size_t end = 0;
-  u32 first_returned = 0;  // operations
+  u32 first_returned = 0;  // index of the operation that returned first
   u32 last_invoked = 0;
   i64 first_return = kForever;
   i64 last_invocation = kBeginning;
   u32 writers = 0;
-  u32 writer = 0;  // an operation, if there are any
+  u32 writer = 0;  // index of a writing operation, if `writers` > 0
 
   /// A forward zone: the key held the value at least from `low()` to `high()`. Otherwise it held
   /// the value at some time between them.
@@ -60,7 +60,7 @@ class ZoneFinder {
   }
 
   void gather() {
-    // By key: something other than a plain set may write it.
+    // True for keys that a command other than a plain SET may write.
     std::vector<bool> spoiled(problem_.key_count, false);
     for (u32 number = 0; number < problem_.operations.size(); ++number) {
       const LinearOperation& op = operation(number);
@@ -138,8 +138,8 @@ class ZoneFinder {
     return {};
   }
 
-  /// Two operations that bound one zone, and an operation on the other value within it; or else two
-  /// operations of each zone.
+  /// Picks the operations to report for two conflicting zones: the two that bound one zone plus an
+  /// operation on the other value inside it, or else the bounds of both zones.
   std::vector<OperationId> shown(const Zone& a, const Zone& b) const {
     for (const auto& [around, other] : {std::pair{&a, &b}, std::pair{&b, &a}}) {
       if (!around->is_forward()) continue;
@@ -178,7 +178,8 @@ std::vector<OperationId> conflicting_zones(const LinearProblem& problem) {
   const auto may_flush = [](const LinearOperation& it) {
     return it.command.has(Command::kCoversAll) && !it.never_writes;
   };
-  if (std::ranges::any_of(problem.operations, may_flush)) return {};  // No key is a mere register.
+  // A flush writes every key, so none is a plain register.
+  if (std::ranges::any_of(problem.operations, may_flush)) return {};
   return ZoneFinder{problem}.find();
 }
 

@@ -13,10 +13,9 @@
 
 namespace snowflk::sim {
 
-/// The fewest operations on two values of one key that show the conflict, in the order of
-/// invocation; or one operation that read a value which nobody wrote. Empty: no conflict was found,
-/// which proves nothing. Considers only keys that nothing but plain sets may write. Takes n log n
-/// time.
+/// Returns a minimal set of operations on two values of one key that shows a conflict, in
+/// invocation order, or a single read of a value that was never written. An empty result proves
+/// nothing. Considers only keys that are written by plain SETs alone. Runs in O(n log n).
 std::vector<OperationId> conflicting_zones(const LinearProblem& problem);
 
 }  // namespace snowflk::sim

@@ -19,10 +19,10 @@ std::vector<Part> parts_of(const LinearProblem& problem, std::span<const u32> me
 
 constexpr std::size_t kNamedMax = 8;
 
-/// Names at most kNamedMax operations, the first and the last ones. The last ones must be there,
-/// because the others leave no room for them.
+/// Builds the violation message from at most `kNamedMax` operations, the first few and the last
+/// few. The last ones matter most, because they are what the earlier ones contradict.
 std::string sentence_of(const History& history, std::span<const OperationId> operations) {
-  std::string sentence = "no order of operations explains ";
+  std::string sentence = "these operations are not linearizable: ";
   const std::size_t count = operations.size();
   const bool all = count <= kNamedMax;
   for (std::size_t at = 0; at < count; ++at) {
@@ -36,7 +36,7 @@ std::string sentence_of(const History& history, std::span<const OperationId> ope
   return sentence;
 }
 
-/// Searches one key after another. (A key: a partition of the problem.)
+/// Searches the partitions one after another. In this class, "key" means a partition.
 class KeySearch {
  public:
   struct Wrong {
@@ -49,10 +49,9 @@ class KeySearch {
     std::iota(undecided_.begin(), undecided_.end(), 0U);
   }
 
-  /// The first key found to have no order, if there is any. Up to three rounds go over the keys
-  /// without a verdict, and each may take `steps_max` steps. In the first two, each key has an
-  /// equal share, so a hard key takes nothing from the others. In the last one, each may use up
-  /// what is left.
+  /// Returns the first key found to be non-linearizable, if any. Makes up to three rounds over the
+  /// undecided keys, each with a budget of `steps_max`. The first two split it equally, so that a
+  /// hard key cannot starve the others. In the last, a key may use all that remains.
   std::optional<Wrong> run(u64 steps_max) {
     u64 before = 0;
     for (int round = 0; round < 2 && undecided_.size() != before; ++round) {
@@ -60,7 +59,7 @@ class KeySearch {
       if (before == 0) return std::nullopt;
       if (const auto wrong = search_all(steps_max / before, steps_max)) return wrong;
     }
-    if (before == 1) return std::nullopt;  // it had all steps
+    if (before == 1) return std::nullopt;  // the only key already had the full budget
     return search_all(steps_max, steps_max);
   }
   [[nodiscard]] bool is_undecided() const { return !undecided_.empty(); }
@@ -132,8 +131,8 @@ LinearVerdict judge_linearizable(const History& history, const LinearLimits& lim
 
 namespace {
 
-/// For how many steps the search of one key may get no further. The verdict is known, so a key that
-/// the judge did not need has only a small share.
+/// Returns how many steps one key's search may take without progress. The verdict is already known,
+/// so keys outside the counterexample get only a small share.
 u64 patience_for(bool is_named, const LinearVerdict& verdict, const LinearLimits& limits) {
   constexpr u64 kLeast = 1000;
   constexpr u64 kMost = 10'000'000;
@@ -148,7 +147,7 @@ std::vector<KeyOrder> longest_orders(const History& history, const LinearVerdict
                                      const LinearLimits& limits) {
   LinearProblem problem = make_linear_problem(history);
   LinearSearch search{problem, limits.memo_slots_max};
-  u64 named_until = 0;  // No order gets past all operations that the verdict names.
+  u64 named_until = 0;  // last return in the counterexample; no linearization gets past it
   for (const OperationId id : verdict.operations) {
     const u64 returned = history.operation(id).returned_event;
     if (returned != kNoEvent) named_until = std::max(named_until, returned);
@@ -207,9 +206,9 @@ std::string word_text(std::string_view word) {
 
 }  // namespace
 
-/// Seconds with three digits, or with six if the time is not a whole millisecond.
+/// Prints seconds with three decimals, or six if the time is not a whole millisecond.
 std::string instant_text(Instant at) {
-  // A history without times has the numbers of its lines there.
+  // A history without timestamps uses line numbers instead.
   if (at.value > 0 && at.value < 1'000'000) return "time " + std::to_string(at.value);
   const bool is_whole = at.value % 1'000'000 == 0;
   const i64 unit = is_whole ? 1'000'000 : 1000;
@@ -254,7 +253,7 @@ std::string describe(const History& history, OperationId id) {
 std::string repeated_call_text(const History& history,
                                std::pair<OperationId, OperationId> attempts) {
   return describe(history, attempts.second) +
-         " repeats a call that got another reply: " + describe(history, attempts.first);
+         " retries a call that got a different reply: " + describe(history, attempts.first);
 }
 
 }  // namespace snowflk::sim

@@ -1,9 +1,13 @@
-// Checks linearizability: is there one order of all operations that explains every reply and
-// respects real time?
+// The linearizability checker: is there a total order of all operations that respects real time and
+// in which the reference model gives every recorded reply?
 //
-// This check needs no witness. It uses only the clients' history, so it can judge any system whose
-// commands are in sim/history/model.hpp. The definition is Herlihy and Wing's: a pending operation
-// may have taken effect or not.
+// It is a black-box checker like Knossos or Porcupine. It uses only the client history, so it works
+// for any system whose commands are in sim/history/model.hpp. The definition is Herlihy and Wing's:
+// a pending operation may or may not have taken effect.
+//
+// It does not verify commands that the model lacks, replies that were not recorded, when keys
+// expire, or that a WATCH conflict aborts its transaction. The problem is NP-complete, so the
+// verdict is `undecided` if the step budget runs out.
 #pragma once
 
 #include <optional>
@@ -16,54 +20,56 @@
 namespace snowflk::sim {
 
 struct LinearLimits {
-  /// For all keys together, in each of at most three rounds. Each key has a fair share, so a hard
-  /// key hides no wrong one. Steps, not time, so that every machine gives the same verdict.
+  /// The search budget for all keys together, in each of up to three rounds. It is shared fairly,
+  /// so that a hard key cannot hide a violation on another. Counting steps rather than time gives
+  /// the same verdict on every machine.
   u64 steps_max = 200'000'000;
   u64 memo_slots_max = 1ULL << 22;  // a power of two, 16 bytes each
-  /// To find the few operations to name. A long history has twenty more for each operation.
+  /// The budget for minimizing a counterexample. Twenty steps per operation are added to it.
   u64 explain_steps_max = 1'000'000;
 };
 
 struct LinearVerdict {
   Judgement judgement = Judgement::linearizable;
-  std::string sentence;                 // not linearizable: which operations fit no order
-  std::vector<OperationId> operations;  // the same, in the order of invocation
-  u64 steps = 0;                        // to find the verdict
-  u64 explain_steps = 0;                // to find the few operations
+  std::string sentence;                 // the violation message, if not linearizable
+  std::vector<OperationId> operations;  // the counterexample, in invocation order
+  u64 steps = 0;                        // search steps spent on the verdict
+  u64 explain_steps = 0;                // search steps spent minimizing the counterexample
   u64 partitions = 0;
   u64 skipped = 0;  // operations whose command the model does not know
 };
 
+/// Checks `history`, and minimizes a counterexample if it is not linearizable.
 LinearVerdict judge_linearizable(const History& history, const LinearLimits& limits = {});
 
-/// How far the operations of one key can be put in order. Keys that a command joins count as one.
+/// The longest partial linearization of one key. Keys linked by a multi-key command count as one.
 struct KeyOrder {
   Judgement judgement = Judgement::linearizable;
-  /// In the order of invocation. Those that failed, and reads without an answer, are not among
-  /// them.
+  /// The key's operations in invocation order, except failed operations and unanswered reads.
   std::vector<OperationId> operations;
-  /// The model gives each its reply in this order, and none comes before one that had returned when
-  /// it was invoked. It has all operations that returned before `stuck` did.
+  /// The partial linearization: it respects real time, and the model gives each recorded reply. It
+  /// contains every operation that returned before `stuck` did.
   std::vector<OperationId> order;
-  /// The first operation to return that the order lacks; nothing if the key is linearizable.
+  /// The earliest-returning operation missing from `order`; nullopt if the key is linearizable.
   std::optional<OperationId> stuck;
-  bool is_proven = true;  // no order gets further; false: the search has found none that does
+  bool is_proven = true;  // no order gets further; false if the search ran out of budget
 };
 
-/// The longest order of each key. This searches once more, for about as long as the verdict took.
-/// REQUIRES: `verdict` is that of `history` within `limits`, and `history` has no SNOWFLK.CALL.
+/// Returns the longest partial linearization of each key. This repeats the search, at about the
+/// same cost. REQUIRES: `verdict` was computed from `history` and `limits`, and `history` has no
+/// SNOWFLK.CALL.
 std::vector<KeyOrder> longest_orders(const History& history, const LinearVerdict& verdict,
                                      const LinearLimits& limits = {});
 
-/// A time in messages: "0.104 s".
+/// Formats a time for error messages: "0.104 s".
 std::string instant_text(Instant at);
 
 /// A RESP2 reply for humans: `OK`, `nil`, `7`, `"x"`; arrays as they are in RESP2.
 std::string reply_text(std::string_view reply);
 
-/// An operation in messages: `process 3: GET x -> "1" (0.104 s to 0.120 s)`.
+/// Formats an operation for error messages: `process 3: GET x -> "1" (0.104 s to 0.120 s)`.
 std::string describe(const History& history, OperationId id);
-/// The sentence for MergedCalls::differing.
+/// The violation message for two attempts of one session call that got different replies.
 std::string repeated_call_text(const History& history,
                                std::pair<OperationId, OperationId> attempts);
 

@@ -9,7 +9,7 @@
 namespace snowflk::sim {
 namespace {
 
-// pairs: a key, its value, a key ...; steps: "r" or "w", a key, its value, "r" ...
+// Which arguments are keys. `pairs`: key, value, ...; `steps`: "r" or "w", key, value, ...
 enum class Keys : u8 { none, one, all, pairs, steps };
 
 struct Signature {
@@ -72,8 +72,7 @@ bool is_unit(std::string_view word) {
          same_word(word, "PXAT");
 }
 
-/// Parses the words of SET after the value. False: an unknown option, or two that exclude each
-/// other.
+/// Parses the options of SET. Returns false for unknown or conflicting options.
 bool parse_set_options(Words options, Command& command) {
   for (std::size_t at = 0; at < options.size(); ++at) {
     SetWhen when = SetWhen::always;
@@ -120,7 +119,7 @@ std::expected<Command, std::string> parse_command(Words words) {
   }
   const std::string_view name = signature->name;
   if (words.size() < signature->words_min || words.size() > signature->words_max) {
-    return std::unexpected("a wrong number of words for " + std::string{name});
+    return std::unexpected("the wrong number of arguments for " + std::string{name});
   }
   command.verb = signature->verb;
   if (signature->reads_only) command.traits |= Command::kReads;
@@ -177,7 +176,7 @@ std::optional<i64> parse_integer(std::string_view text) {
 }
 
 std::string cut(std::string_view value, i64 start, i64 end) {
-  // Redis compares two negative ends before it converts them to positions.
+  // Redis compares two negative indexes before it converts them to offsets.
   if (start < 0 && end < 0 && start > end) return {};
   const auto size = static_cast<i64>(value.size());
   if (start < 0) start = start < -size ? 0 : start + size;

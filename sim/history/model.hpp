@@ -1,8 +1,9 @@
-// The reference model: what each command does and replies. Checks judge a node's replies by it.
+// The sequential reference model: what each command does and replies. Checkers compare a node's
+// replies with it.
 //
-// Independent of core/kv on purpose: it shares no code with the machine that it judges. Commands
-// are plain words, replies are RESP2 text, and the state is any type with find / put / erase /
-// size. The model is meant to be simple, not fast.
+// It is deliberately independent of core/kv, the state machine under test (keyspace_model.hpp lists
+// the exceptions). Commands are lists of strings, replies are RESP2, and the state is any type with
+// find / put / erase / size. The model is meant to be simple, not fast.
 #pragma once
 
 #include <charconv>
@@ -42,46 +43,46 @@ enum class Verb : u8 {
   replace_member,
   msetnx,
   give_up,
-  txn,          // of foreign histories: reads and writes of several keys at once
-  of_keyspace,  // These two need keyspace_model.hpp.
+  txn,          // a Jepsen-style transaction of reads and writes, from imported histories
+  of_keyspace,  // This and `refused` are implemented in keyspace_model.hpp.
   refused,
 };
 std::string_view name_of(Verb verb);
 
 enum class SetWhen : u8 { always, absent, present, equal };
 
-/// A well-formed command: `words` has as many words as its verb takes. Borrows the words.
+/// A parsed command with a valid argument count. It does not own `words`.
 struct Command {
   static constexpr u8 kReads = 1;
   static constexpr u8 kCoversAll = 2;      // It sees or changes keys that it does not name.
-  static constexpr u8 kGivesDeadline = 4;  // perhaps
-  static constexpr u8 kNeedsTime = 8;      // Without the time, its effect cannot be told.
+  static constexpr u8 kGivesDeadline = 4;  // It may set a key's TTL.
+  static constexpr u8 kNeedsTime = 8;      // Its effect depends on the current time.
   static constexpr u8 kWatches = 16;
 
   Verb verb = Verb::get;
   u8 traits = 0;
-  u8 row = 0;                   // of Verb::of_keyspace
+  u8 row = 0;                   // for Verb::of_keyspace: index into its command table
   bool keeps_deadline = false;  // SET ... KEEPTTL
-  u32 time_at = 0;              // SET ... EX: the word with the time
+  u32 time_at = 0;              // SET ... EX: index of the expiry argument in `words`
   SetWhen when = SetWhen::always;
   bool returns_old = false;      // SET ... GET, GETSET
   bool returns_integer = false;  // SETNX
   std::string_view equal_to;     // SET ... IFEQ
   Words words;
-  std::shared_ptr<const std::vector<std::string_view>> listed_keys;  // of Verb::of_keyspace
-  std::string_view recorded;  // Where several replies are right, the model prefers this one.
+  std::shared_ptr<const std::vector<std::string_view>> listed_keys;  // for Verb::of_keyspace
+  std::string_view recorded;  // The observed reply; the model picks it if several are valid.
 
   [[nodiscard]] bool has(u8 trait) const { return (traits & trait) != 0; }
-  /// Whether run() is enough for it, as long as no key has a deadline.
+  /// Returns true if run() can execute it without keyspace_model.hpp, provided no key has a TTL.
   [[nodiscard]] bool is_simple() const { return verb < Verb::of_keyspace && time_at == 0; }
   [[nodiscard]] std::size_t key_count() const;
-  /// The key with the number `at`. REQUIRES: at < key_count().
+  /// Returns the command's key at index `at`. REQUIRES: at < key_count().
   [[nodiscard]] std::string_view key(std::size_t at) const;
   /// Whether it can never change the state.
   [[nodiscard]] bool reads_only() const { return has(kReads); }
 };
 
-/// Parses a command; its name may be in any case. On an error, a phrase that says what is wrong.
+/// Parses a command, whose name is case-insensitive. On error, returns a phrase for the problem.
 std::expected<Command, std::string> parse_command(Words words);
 
 /// Parses a number as Redis does: no plus sign, no leading zero, no space, 64 bits.
@@ -93,7 +94,7 @@ std::string cut(std::string_view value, i64 start, i64 end);
 namespace reply {
 inline constexpr std::string_view kOk = "+OK\r\n";
 inline constexpr std::string_view kNil = "$-1\r\n";
-inline constexpr std::string_view kAborted = "*-1\r\n";  // of a transaction
+inline constexpr std::string_view kAborted = "*-1\r\n";  // an aborted transaction
 inline constexpr std::string_view kNotAnInteger =
     "-ERR value is not an integer or out of range\r\n";
 inline constexpr std::string_view kValueTooLong =
@@ -116,7 +117,7 @@ concept CommandState = requires(S state, std::size_t at, std::string_view value)
   { state.size() } -> std::convertible_to<std::size_t>;
 };
 
-/// The longest value of a key, as docs/run/SERVER.md has it.
+/// The maximum value size, as documented in docs/run/SERVER.md.
 inline constexpr std::size_t kValueBytesMax = 1U << 20;
 
 namespace semantics {
@@ -181,7 +182,7 @@ void append(const Command& command, S& state, std::string& out) {
   reply::integer(static_cast<i64>(joined.size()), out);
 }
 
-/// GETRANGE: from the byte number words[2] to the byte number words[3], the last one included.
+/// GETRANGE: the bytes from offset words[2] through offset words[3], inclusive.
 template <CommandState S>
 void range(const Command& command, S& state, std::string& out) {
   const std::optional<i64> start = parse_integer(command.words[2]);
@@ -193,7 +194,7 @@ void range(const Command& command, S& state, std::string& out) {
   reply::bulk(cut(state.find(0).value_or(std::string_view{}), *start, *end), out);
 }
 
-/// MSETNX: all of its keys, or none if one of them exists.
+/// MSETNX: sets all keys, or none if any of them exists.
 template <CommandState S>
 void set_if_none_exists(const Command& command, S& state, std::string& out) {
   bool none = true;
@@ -204,7 +205,7 @@ void set_if_none_exists(const Command& command, S& state, std::string& out) {
   reply::integer(none ? 1 : 0, out);
 }
 
-/// TXN: for each key its step, "r" or "w", and the value that a write gives it.
+/// TXN: the arguments are triples of "r" or "w", a key, and the value to write.
 template <CommandState S>
 void transact(const Command& command, S& state, std::string& out) {
   reply::array(command.key_count(), out);
@@ -276,8 +277,8 @@ void run(const Command& command, S& state, std::string& out) {
   }
 }
 
-/// All keys by name. A deadline of 0 is none. A judge without the log knows neither the time nor
-/// the index.
+/// The model's view of all keys. deadline() is a key's expiry time, or 0 if it has none. time() and
+/// index() are nullopt for a checker that cannot see the Raft log.
 class ModelKeyspace {
  public:
   virtual ~ModelKeyspace() = default;
@@ -285,11 +286,11 @@ class ModelKeyspace {
   [[nodiscard]] virtual std::optional<std::string_view> find(std::string_view key) const = 0;
   [[nodiscard]] virtual i64 deadline(std::string_view key) const = 0;
   [[nodiscard]] virtual std::size_t size() const = 0;
-  /// They are sorted.
+  /// Returns all keys, sorted.
   [[nodiscard]] virtual std::vector<std::string> keys() const = 0;
   [[nodiscard]] virtual std::optional<i64> time() const { return std::nullopt; }
   [[nodiscard]] virtual std::optional<u64> index() const { return std::nullopt; }
-  /// Whether WATCH takes `key` as written after the entry at `index`.
+  /// Returns true if WATCH considers `key` modified after the log entry at `index`.
   [[nodiscard]] virtual bool has_changed(std::string_view /*key*/, u64 /*index*/) const {
     return false;
   }
@@ -312,14 +313,16 @@ class Model final : public ModelKeyspace {
  public:
   using Map = std::map<std::string, std::string, std::less<>>;
 
-  /// Applies the command. The reply is RESP2 and borrowed until the next call.
+  /// Applies the command and returns its RESP2 reply, which is valid until the next call.
   std::string_view apply(const Command& command);
   [[nodiscard]] const Map& map() const { return map_; }
-  /// The next entry of the log has this stamp. Keys whose deadline is before it expire.
+  /// Advances to the next log entry, whose timestamp is `time`, and removes keys that expired
+  /// before it.
   void begin_entry(i64 time);
-  /// From now on, WATCH is exact while at most so many keys have changed.
+  /// From now on, slot collisions cause no WATCH conflicts as long as at most `keys` keys have
+  /// changed.
   void tell_apart(u64 keys) { exact_keys_ = keys; }
-  /// The keys that have changed since then, also by expiry.
+  /// The keys that have changed or expired since the start of the last begin_entry().
   [[nodiscard]] const std::vector<std::string>& changed() const { return changed_; }
 
   [[nodiscard]] std::optional<std::string_view> find(std::string_view key) const override;
@@ -339,10 +342,11 @@ class Model final : public ModelKeyspace {
 
   Map map_;
   std::map<std::string, i64, std::less<>> deadlines_;
-  std::optional<std::map<u64, u64>> slots_;  // from the first WATCH of the log on
-  std::map<u64, u64> written_in_;            // by watch_hash_of()
+  // Last write index per WATCH slot, tracked from the first WATCH on.
+  std::optional<std::map<u64, u64>> slots_;
+  std::map<u64, u64> written_in_;  // last write index per watch_hash_of()
   u64 exact_keys_ = 0;
-  u64 inexact_until_ = 0;  // the last write before tell_apart()
+  u64 inexact_until_ = 0;  // index of the last write before `tell_apart()`
   std::optional<i64> time_;
   std::optional<u64> index_;
   std::vector<std::string> changed_;

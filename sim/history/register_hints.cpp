@@ -10,7 +10,8 @@ void RegisterHints::set_up(const LinearProblem& problem, std::span<const u32> me
   used_.clear();
   blocks_.resize(std::max<std::size_t>(blocks_.size(), problem.values.size()));
   on_ = false;
-  std::optional<u32> cell;  // a partition has several keys even if their link is left out
+  // A partition can have several keys even if the multi-key command that links them is omitted.
+  std::optional<u32> cell;
   for (std::size_t at = 0; at < members.size(); ++at) {
     const LinearOperation& operation = problem.operations[members[at]];
     if (parts[at] == Part::left_out) continue;

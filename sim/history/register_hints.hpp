@@ -1,6 +1,6 @@
-// What is known in advance of a key that is only read and set: which write to take next, and which
-// branches cannot succeed. After P. B. Gibbons, E. Korach, "Testing shared memories", SIAM J.
-// Comput. 26 (1997): if no value is written twice, the write and the reads of a value form one
+// Search heuristics for a key that sees only GET and SET: which write to try next, and which
+// branches cannot succeed. Based on P. B. Gibbons, E. Korach, "Testing shared memories", SIAM J.
+// Comput. 26 (1997): if no value is written twice, each write and the reads of its value form one
 // block, and the blocks can be ordered without a search.
 //
 // Hints only order the search and cut branches that cannot succeed. Values that are written twice
@@ -16,21 +16,22 @@ namespace snowflk::sim {
 
 class RegisterHints {
  public:
-  /// Analyses the operations that take part. Forgets all earlier ones.
+  /// Resets the hints and analyses the operations of a new search.
   void set_up(const LinearProblem& problem, std::span<const u32> members,
               std::span<const Part> parts);
-  /// Whether there is only one key, and it is only read and set. If not, the functions below must
-  /// not be called.
+  /// Returns true if the operations are all plain GETs and SETs of one key. The queries below
+  /// require this.
   [[nodiscard]] bool on() const { return on_; }
 
   void taken(const LinearOperation& operation) { count(operation, -1); }
   void given_back(const LinearOperation& operation) { count(operation, 1); }
 
-  /// Whether no read of the value is invoked after `limit`, so that its whole block fits here.
+  /// Returns true if no read of `value` is invoked after `limit`, so its write and all its reads
+  /// can be linearized now.
   [[nodiscard]] bool whole_by(ValueId value, u64 limit) const {
     return blocks_[value].last_invoked <= limit;
   }
-  /// The first return in the value's block. The block must begin before it.
+  /// The earliest return of an operation on `value`. Its write must be linearized before that.
   [[nodiscard]] u64 due(ValueId value) const { return blocks_[value].first_returned; }
   /// Whether `value` still has to be read and will not be written again.
   [[nodiscard]] bool still_wanted(ValueId value) const {
@@ -44,8 +45,8 @@ class RegisterHints {
     u64 first_returned = kNoEvent;
     u64 last_invoked = 0;
     u64 last_returned = 0;
-    u32 reads = 0;   // not yet taken
-    u32 writes = 0;  // likewise
+    u32 reads = 0;   // reads not yet linearized
+    u32 writes = 0;  // writes not yet linearized
   };
   void count(const LinearOperation& operation, int by);
 

@@ -9,9 +9,9 @@
 namespace snowflk::sim {
 namespace {
 
-constexpr u32 kCallWords = 3;  // before the command
+constexpr u32 kCallWords = 3;  // prefix length: SNOWFLK.CALL, session id, sequence number
 
-/// What an attempt tells of its call.
+/// The outcome of a call, as far as this one attempt shows.
 Outcome told_by(const History& history, const Operation& attempt) {
   if (attempt.outcome != Outcome::ok) {
     return attempt.outcome == Outcome::failed ? Outcome::failed : Outcome::unknown;

@@ -1,7 +1,7 @@
-// A history with calls in sessions, as one without them.
+// Converts a history with session calls (exactly-once retries) to a plain history.
 //
-// All attempts of one call are one operation: it begins with the first attempt, and ends with the
-// first reply. So a call that ran twice is not linearizable.
+// All attempts of one call become one operation, from the first attempt to the first reply. A call
+// that was executed twice therefore shows up as a linearizability violation.
 #pragma once
 
 #include <functional>
@@ -13,22 +13,23 @@
 
 namespace snowflk::sim {
 
-/// The session and the number of a call; nothing if `operation` is no SNOWFLK.CALL.
+/// Returns the session id and sequence number, or nullopt if `operation` is not a SNOWFLK.CALL.
 std::optional<machine::SessionTag> tag_of(const History& history, const Operation& operation);
 
-/// The command in a SNOWFLK.CALL; any other command itself.
+/// Strips the SNOWFLK.CALL prefix from a command, if it has one.
 std::span<const std::string_view> without_call(std::span<const std::string_view> words);
 
 struct MergedCalls {
-  /// Its operations have the same ids. Later attempts count as failed.
+  /// Operation ids are unchanged. Retries are marked as failed.
   History history;
   /// Two attempts of one write that got different replies.
   std::optional<std::pair<OperationId, OperationId>> differing;
 };
-/// Nothing if `history` has no call. reads(name) says whether a command changes nothing.
+/// Merges the attempts of each call. Returns nullopt if `history` has no session calls.
+/// `reads(name)` tells whether a command is read-only.
 std::optional<MergedCalls> merge_calls(const History& history,
                                        const std::function<bool(std::string_view)>& reads);
-/// The same for the commands of the key-value store.
+/// Overload for the commands of the key-value store.
 std::optional<MergedCalls> merge_calls(const History& history);
 
 }  // namespace snowflk::sim

@@ -9,7 +9,7 @@
 namespace snowflk::sim {
 namespace {
 
-constexpr std::size_t kEscapeSize = 6;  // of \u00e9
+constexpr std::size_t kEscapeSize = 6;  // length of an escape such as \u00e9
 constexpr std::string_view kBlank = " \t\r\n,";
 constexpr std::string_view kEndsAtom = " \t\r\n,()[]{}\";";
 
@@ -153,8 +153,8 @@ EdnReader::Result EdnReader::string() {
   return out;
 }
 
-/// #{set}, #tag value, #_ignored value. Clojure also prints ##Inf, #'variable, #"expression" and
-/// #<object>, in errors above all; each of these is one symbol.
+/// Parses what follows '#': #{set}, #tag value or #_ignored value. Clojure also prints ##Inf,
+/// #'variable, #"regex" and #<object>, mostly in errors; each is read as one symbol.
 EdnReader::Result EdnReader::dispatch(u32 depth) {
   advance(1);
   if (rest_.starts_with('{')) return list('}', Edn::Kind::set, depth);

@@ -17,9 +17,9 @@ namespace snowflk::sim {
 struct Edn {
   enum class Kind : u8 { nil, boolean, number, string, keyword, symbol, sequence, set, map };
   Kind kind = Kind::nil;
-  std::string text = {};  // of scalar kinds; a keyword without its colon
-  std::vector<Edn> items =
-      {};  // of a sequence (list, vector) or a set; of a map: key, value, key, value
+  std::string text = {};  // a scalar's text; keywords omit the colon
+  /// The elements of a sequence or set, or alternating keys and values for a map.
+  std::vector<Edn> items = {};
   u64 line = 0;
 
   /// The value under the keyword `name`; null: no such key, or this is not a map.

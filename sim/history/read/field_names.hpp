@@ -11,7 +11,7 @@ namespace snowflk::sim {
 
 struct UnreadFields {
   std::string names;     // quoted and separated by commas; without the usual metadata
-  std::string key_like;  // the name of one that resembles "key"
+  std::string key_like;  // an ignored field whose name resembles "key"
 
   /// Records a field other than the event's payload.
   void add(std::string_view name);

@@ -1,4 +1,4 @@
-// Histories whose keys have a value from the beginning on.
+// Support for histories whose keys have an initial value.
 #pragma once
 
 #include <string_view>
@@ -7,7 +7,7 @@
 
 namespace snowflk::sim {
 
-/// `history` after a process has set each of its keys to `value`.
+/// Returns `history` preceded by writes, from a new process, that set each of its keys to `value`.
 History with_first_values(const History& history, std::string_view value);
 
 }  // namespace snowflk::sim

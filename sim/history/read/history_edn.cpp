@@ -1,5 +1,5 @@
-// Reads histories of Jepsen and Knossos as EDN maps. The other forms turn their events or values
-// into EDN, so that all forms mean the same.
+// Reads Jepsen and Knossos histories given as EDN maps. The other readers convert their events or
+// values to EDN, so that all formats have the same semantics.
 #include <algorithm>
 
 #include "sim/history/model.hpp"
@@ -38,7 +38,7 @@ bool names_key(const Edn& value, const PlainEvent& event) {
   return !event.has_key && is_pair(value) && is_scalar(value.items[0]);
 }
 
-/// [[:w x 1] [:r y nil]]
+/// Parses a transaction's micro-operations, such as [[:w x 1] [:r y nil]].
 Validity set_steps(const Edn& steps, PlainEvent& event) {
   const auto wrong = [] {
     return std::unexpected("expected [[:r key value] [:w key value] ...] as :value of txn");
@@ -76,7 +76,7 @@ Validity set_value(const Edn& whole, PlainEvent& event) {
   if (event.f == "cas" && event.type == EventType::invoke) {
     return std::unexpected("expected [old new] as :value of cas");
   }
-  // Some clients end a successful cas with true.
+  // Some clients complete a successful cas with the value `true`.
   if (event.f == "cas" && value.text == "true") return {};
   const auto scalar = scalar_of(value);
   if (!scalar) return std::unexpected(scalar.error());
@@ -84,7 +84,7 @@ Validity set_value(const Edn& whole, PlainEvent& event) {
   return {};
 }
 
-/// Collects the fields that are not read, and rejects a repetition of one that is.
+/// Collects unknown fields, and rejects duplicates of known ones.
 Validity scan_fields(const Edn& map, UnreadFields& unread) {
   static constexpr std::string_view kRead[] = {"process", "type", "f", "time", "key", "value"};
   for (std::size_t at = 0; at + 1 < map.items.size(); at += 2) {

@@ -18,7 +18,7 @@ std::string upper(std::string_view word) {
   return text;
 }
 
-/// Whether the command is an operator's, or opens or closes a session. The judge skips those.
+/// Returns true for admin commands and for opening or closing a session. The checker skips these.
 bool touches_no_key(std::string_view name) {
   const kv::CommandSpec* spec = kv::command_table().find(as_bytes(name));
   return spec != nullptr && (spec->flags & (kv::kOfNode | kv::kAdmin)) != 0 &&
@@ -184,12 +184,12 @@ std::string reply_of_txn(const PlainEvent& event) {
   return out;
 }
 
-/// The key of a mutex: that of the event, if it has one.
+/// The key that models a mutex: the event's key, or "mutex" if it has none.
 std::string mutex_of(const PlainEvent& event) {
   return event.key == kRegisterKey ? "mutex" : event.key;
 }
 
-/// To a register and to a key-value log, nil and a missing key are the same.
+/// Translates the operation to a Redis command. A nil value corresponds to a missing key.
 MaybeWords words_of(const PlainEvent& event) {
   using Words = std::vector<std::string>;
   if (event.f == "txn") return words_of_txn(event);
@@ -230,7 +230,7 @@ std::string reply_of(const PlainEvent& event) {
   return out;
 }
 
-/// Checks what an `ok` repeats of its invocation. It may omit the values that were written.
+/// Checks that an `ok` event is consistent with its invocation. It may omit the written values.
 Validity check_completion(const PlainEvent& call, const PlainEvent& end,
                           ReadDiagnostics& diagnostics) {
   const auto differs = [](const auto& invoked, const auto& completed) {
@@ -271,7 +271,7 @@ Validity add_plain_event(const PlainEvent& event, HistoryEvents& events) {
         InputWarning::Kind::missing_value, event.line,
         fmt::format("this {} has no value, so nil is assumed{}", event.f, event.unread.hint()));
   }
-  // If the register has no name, or the value contained the key, the end need not repeat it.
+  // A completion need not repeat the key.
   const std::string_view key = event.has_key ? event.key : std::string_view{};
   if (event.type != EventType::invoke) {
     Validity valid = events.fits(event.process, event.f, key);
@@ -307,10 +307,10 @@ std::expected<History, InputError> read_form(std::string_view text, ReadDiagnost
   return std::unexpected(
       InputError{.line = static_cast<u64>(before) + 1,
                  .what = "expected events as JSON objects ({\"process\": ...}), as EDN maps "
-                         "({:process ...}), or as lines of Jepsen (0 :invoke :write 1)"});
+                         "({:process ...}), or as Jepsen log lines (0 :invoke :write 1)"});
 }
 
-/// `text` with "\n" for each "\r\n", and for each other "\r".
+/// Normalizes "\r\n" and "\r" to "\n".
 std::string with_plain_line_ends(std::string_view text) {
   std::string plain;
   plain.reserve(text.size());
@@ -332,7 +332,7 @@ std::expected<History, InputError> read_history(std::string_view text,
                                      : read_form(text, diagnostics);
   // An empty history would pass and so hide that nothing was recorded.
   if (history && history->operations().empty()) {
-    return std::unexpected(InputError{.line = 1, .what = "expected events of clients, found none"});
+    return std::unexpected(InputError{.line = 1, .what = "expected client events, found none"});
   }
   return history;
 }

@@ -1,8 +1,8 @@
-// Turns the events of a file into a history: which process did what, and how it ended.
+// Builds a History from the invocation and completion events in a file.
 //
-// Owns what all formats share: a process runs one operation at a time, an end follows its
-// beginning, and the operations of registers (read, write, cas, txn), of mutexes (acquire, release)
-// and of key-value logs (get, put, append) are translated into our commands.
+// This holds the logic common to all formats: a process runs one operation at a time, a completion
+// must match an invocation, and register (read, write, cas, txn), mutex (acquire, release) and
+// key-value (get, put, append) operations are translated to Redis commands.
 #pragma once
 
 #include <expected>
@@ -22,7 +22,7 @@ using Validity = std::expected<void, std::string>;
 enum class EventType : u8 { invoke, ok, fail, info };
 std::optional<EventType> parse_event_type(std::string_view word);
 
-/// A step of a txn.
+/// One read or write in a transaction.
 struct TxnStep {
   bool writes = false;
   std::string key;
@@ -37,10 +37,10 @@ struct PlainEvent {
   std::string f;  // read, write, cas, txn; acquire, release; get, put, append
   std::string key;
   std::optional<std::string> value;
-  std::optional<std::string> old_value;  // of cas
-  std::vector<TxnStep> steps;            // of txn
+  std::optional<std::string> old_value;  // the expected value of a cas
+  std::vector<TxnStep> steps;            // the reads and writes of a txn
   u64 line = 0;
-  bool has_time = false;   // `at` is a recorded time, not the line
+  bool has_time = false;   // `at` is a recorded time, not a line number
   bool has_key = false;    // the file names the key
   bool has_value = false;  // the file gives a value, which may be nil
   UnreadFields unread;
@@ -50,16 +50,16 @@ class HistoryEvents {
  public:
   explicit HistoryEvents(ReadDiagnostics& diagnostics) : diagnostics_(diagnostics) {}
 
-  /// Begins the operation that `event` names, as the command `words`.
+  /// Records the invocation `event` as the command `words`.
   Validity invoke(const PlainEvent& event, const std::vector<std::string>& words);
-  /// Checks that an end names the same command and the same key as the operation that the process
-  /// has begun. `f` may be in any case; an empty `key` matches any key.
+  /// Checks that a completion has the same command and key as the process's pending invocation. `f`
+  /// is case-insensitive; an empty `key` matches any key.
   Validity fits(u64 process, std::string_view f, std::string_view key) const;
-  /// `reply` is RESP2; empty: not recorded.
+  /// Records a completion. `reply` is RESP2, or empty if it was not recorded.
   Validity finish(const PlainEvent& event, std::string_view reply);
-  /// The operation that the process has begun and not ended.
+  /// The process's pending operation, if any.
   [[nodiscard]] std::optional<OperationId> running(u64 process) const;
-  /// The event that began that operation, or null.
+  /// The invocation event of the process's pending operation, or null.
   [[nodiscard]] const PlainEvent* invocation(u64 process) const;
   /// Skips an event whose process is the keyword `name`.
   void skip_named_process(std::string_view name, bool invokes, u64 line);
@@ -75,7 +75,7 @@ class HistoryEvents {
   struct Running {
     OperationId id;
     PlainEvent invocation;
-    Timestamp latest;  // among the events up to the invocation
+    Timestamp latest;  // the latest timestamp seen up to the invocation
   };
   void record_time(const PlainEvent& event);
   void check_key(const PlainEvent& event);
@@ -84,11 +84,11 @@ class HistoryEvents {
   History history_;
   std::map<u64, Running> running_;  // by process
   Timestamp latest_;
-  u64 keyed_line_ = 0;    // of the last register operation with a key
-  u64 keyless_line_ = 0;  // and without one
+  u64 keyed_line_ = 0;    // line of the last register operation with a key
+  u64 keyless_line_ = 0;  // line of the last register operation without a key
 };
 
-/// Adds the event, or returns what was expected instead.
+/// Adds the event, or returns an error message.
 Validity add_plain_event(const PlainEvent& event, HistoryEvents& events);
 
 /// The key of a register without a name.
@@ -97,15 +97,15 @@ inline constexpr std::string_view kRegisterKey = "register";
 /// Sets the value of `event`, and its key if the value is [key value]. REQUIRES: its type, `f` and
 /// key are set.
 Validity set_event_value(const Edn& value, PlainEvent& event);
-/// Adds the event {:process ...}, or returns what was expected instead.
+/// Adds the event {:process ...}, or returns an error message.
 Validity add_edn_event(const Edn& edn, HistoryEvents& events);
 
-// In all of these, a line ends with '\n' alone.
+// The following functions require line endings normalized to '\n'.
 std::expected<History, InputError> read_json(std::string_view text, ReadDiagnostics& diagnostics);
 std::expected<History, InputError> read_edn(std::string_view text, ReadDiagnostics& diagnostics);
-/// The text from its first character on that is neither blank nor in a line of comment.
+/// Skips leading whitespace and comment lines.
 std::string_view without_first_comments(std::string_view text);
-/// Whether the text is a history.txt, or a log with events.
+/// Returns true if the text is a Jepsen history.txt, or a log that contains events.
 bool has_jepsen_lines(std::string_view text);
 std::expected<History, InputError> read_jepsen_lines(std::string_view text,
                                                      ReadDiagnostics& diagnostics);

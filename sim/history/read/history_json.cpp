@@ -28,7 +28,7 @@ UnreadFields fields_except(const Json& object, std::initializer_list<std::string
   return unread;
 }
 
-/// A word or value: a string, a number, or {"hex": "00ff"} for bytes that are not UTF-8.
+/// Parses an argument or value: a string, a number, or {"hex": "00ff"} for non-UTF-8 bytes.
 std::optional<std::string> string_in(const Json& json) {
   if (json.is_string()) return json.get<std::string>();
   if (json.is_number_unsigned()) return std::to_string(json.get<u64>());
@@ -40,7 +40,8 @@ std::optional<std::string> string_in(const Json& json) {
 
 bool is_line(const std::string& text) { return text.find_first_of("\r\n") == std::string::npos; }
 
-/// {"status": "OK"}, {"error": "ERR ..."}, an integer, null or a value.
+/// Appends a non-array reply as RESP2: {"status": "OK"}, {"error": "ERR ..."}, an integer, null or
+/// a string.
 bool write_single(const Json& json, std::string& out) {
   if (json.is_null()) {
     out += reply::kNil;
@@ -64,14 +65,14 @@ bool write_single(const Json& json, std::string& out) {
   return text.has_value();
 }
 
-/// A single reply, or an array of them.
+/// Appends a reply, which may be an array, as RESP2. Returns false if it is malformed.
 bool write_reply(const Json& json, std::string& out) {
   if (!json.is_array()) return write_single(json, out);
   reply::array(json.size(), out);
   return std::ranges::all_of(json, [&](const Json& item) { return write_reply(item, out); });
 }
 
-/// The value as EDN has it. kJsonDepthMax bounds the recursion.
+/// Converts JSON to EDN. kJsonDepthMax bounds the recursion.
 Edn edn_of(const Json& json) {
   if (json.is_null()) return {};
   if (const auto text = string_in(json)) return {.kind = Edn::Kind::string, .text = *text};
@@ -82,7 +83,8 @@ Edn edn_of(const Json& json) {
   return list;
 }
 
-/// Whether the event has a "value" and optionally a "key", as in EDN, and is no Redis command.
+/// Returns true for a Jepsen-style event with "value" and optionally "key", rather than a Redis
+/// command.
 bool is_plain_event(const Json& json, std::string_view f) {
   static constexpr std::string_view kPlain[] = {"read", "write",   "cas",
                                                 "put",  "acquire", "release"};
@@ -109,7 +111,7 @@ Validity add_plain(const Json& json, PlainEvent event, HistoryEvents& events) {
   return add_plain_event(event, events);
 }
 
-/// Whether the command can be checked without its reply. Logs of registers record none for these.
+/// Returns true if the command can be checked without its reply, which register histories omit.
 bool is_blind_write(const Command& command) {
   if (command.verb == Verb::set) return command.when == SetWhen::always && !command.returns_old;
   return command.verb == Verb::mset || command.verb == Verb::del || command.verb == Verb::append;
@@ -133,7 +135,7 @@ void check_reply_field(const Json& json, const PlainEvent& event, Words words,
                                unread.hint()));
 }
 
-/// Whether an end omits "args", or repeats those of its invocation.
+/// Returns true if a completion omits "args" or repeats those of its invocation.
 bool has_same_args(const Json& json, Words words) {
   const auto args = json.find("args");
   if (args == json.end() || args->empty()) return true;
@@ -225,7 +227,7 @@ std::optional<std::string> operation_name(const Json& op) {
 }
 
 /// {"ClientId": 0, "Input": {"Op": 1, "Key": "x", "Value": "1"}, "Call": 0, "Output": ...,
-/// "Return": 10}: `call` receives the invocation, `end` its end.
+/// "Return": 10}: parses this into the invocation `call` and the completion `end`.
 Validity parse_operation(const Json& json, PlainEvent& call, PlainEvent& end) {
   if (!json.is_object()) return std::unexpected("expected an object with \"Input\" and \"Call\"");
   const Json input = json.value("Input", Json{});
@@ -313,7 +315,8 @@ std::expected<History, InputError> read_operations(const Json& array, std::span<
   for (const OperationEvent& event : order) {
     PlainEvent& plain = (event.is_return ? ends : calls)[event.operation];
     if (!event.is_return && events.running(plain.process)) {
-      plain.process = ends[event.operation].process = 1'000'000'000 + event.operation;
+      constexpr u64 kSyntheticProcessBase = 1'000'000'000;
+      plain.process = ends[event.operation].process = kSyntheticProcessBase + event.operation;
     }
     if (const Validity valid = add_plain_event(plain, events); !valid) {
       return wrong(event.operation, valid.error());

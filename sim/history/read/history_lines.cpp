@@ -1,8 +1,8 @@
-// Reads the lines of Jepsen and Maelstrom: history.txt, jepsen.log and the log on the console.
+// Reads the line formats of Jepsen and Maelstrom: history.txt, jepsen.log and console output.
 //
-// An event is the columns process, type, f and value, and perhaps an error. The first four are EDN.
-// The error is any text, and may go on in the next lines. A log has its own words before each
-// event, and other messages between the events.
+// An event has the columns process, type, f and value, which are EDN, and optionally an error,
+// which is free text and may span lines. In a log, each event has a logger prefix, and other
+// messages appear between events.
 #include <algorithm>
 
 #include "sim/history/read/history_events.hpp"
@@ -35,7 +35,7 @@ bool is_type_keyword(std::string_view word) {
   return word.starts_with(':') && parse_event_type(word.substr(1));
 }
 
-/// Whether the text begins like an event, also like one that is cut off or misspelt.
+/// Returns true if the text starts like an event, even a truncated or misspelt one.
 bool begins_like_event(std::string_view text) {
   const std::string_view process = take_word(text);
   const std::string_view type = take_word(text);
@@ -44,7 +44,7 @@ bool begins_like_event(std::string_view text) {
          (type.empty() || type.starts_with(':') || parse_event_type(type));
 }
 
-/// The line from the process of its event on, whatever stands before it. Empty: it has no event.
+/// Returns the event in `line` without any prefix, or "" if there is none.
 std::string_view event_within(std::string_view line) {
   while (true) {
     std::string_view rest = line;
@@ -59,7 +59,7 @@ std::string_view event_within(std::string_view line) {
   }
 }
 
-/// What follows the name of a logger that writes events. Empty: the line is of another logger.
+/// Returns the message if the line comes from one of Jepsen's event loggers, else "".
 std::string_view message_of_event_logger(std::string_view line) {
   for (std::string_view word = take_word(line); !word.empty(); word = take_word(line)) {
     if (word.ends_with(':')) word.remove_suffix(1);
@@ -70,7 +70,8 @@ std::string_view message_of_event_logger(std::string_view line) {
   return {};
 }
 
-/// The event of a line among other text. A damaged one counts if it stands where only events do.
+/// Extracts the event from a log line. A malformed event is also returned if it appears where only
+/// events do, so that it gets reported.
 std::string_view event_among_text(std::string_view line) {
   if (const std::string_view event = event_within(line); !event.empty()) return event;
   if (const std::string_view message = message_of_event_logger(line); begins_like_event(message)) {
@@ -119,7 +120,7 @@ class LineReader {
     if (parse_event_type(type)) {
       return std::unexpected("expected a colon before the type of the event");
     }
-    if (!is_process_number(process)) return std::unexpected("expected the number of a process");
+    if (!is_process_number(process)) return std::unexpected("expected a process number");
     if (!is_type_keyword(type)) return std::unexpected("expected :invoke, :ok, :fail or :info");
     const std::string_view f = take_word(text);
     if (f.empty()) return std::unexpected("expected :read, :write ... after the type of the event");
@@ -142,7 +143,8 @@ class LineReader {
       if (value) put("value", std::move(*value));
       if (value) text = reader.rest();
     }
-    // Jepsen's own events have tabs; without them, these may be words of an error.
+    // Detect a second event on the line. Jepsen separates columns with tabs; without them, a match
+    // may just be error text.
     const std::string_view second = event_within(text);
     if (!second.empty() && (needs_value || second.contains("\t:"))) {
       return std::unexpected("expected one event in a line, found two");
@@ -165,7 +167,7 @@ class LineReader {
   }
 
   bool is_log_;
-  bool in_error_ = false;  // the last event has an error, whose text may go on
+  bool in_error_ = false;  // the last event has error text, which may continue on the next line
   HistoryEvents events_;
 };
 
