@@ -273,7 +273,7 @@ Lines:
   commits       the leader has replicated the entries on a majority (section 5.4.2)
   its commit index
                 a follower learns from the leader how far the log is committed
-  client 1 sends, gets
+  client 1 sends, asks, gets
                 a client's command and its reply; a command that failed had no effect
   hold, deliver, drop, duplicate, release
                 the script controls the delivery of individual messages
