@@ -1,4 +1,4 @@
-# Programs with a broken rule. The changed source is compiled alone, and is linked before the rest.
+# Programs with a mutant applied. The mutated source is compiled separately and linked first.
 
 # The object snowflk_fault_NAME, with the fault of tests/planted/NAME.mutant or
 # tests/mutants/NAME.mutant. REQUIRES: it changes a source that is compiled alone (snowflk_join).
@@ -18,7 +18,7 @@ function(snowflk_fault name)
   target_compile_options(snowflk_fault_${name} PRIVATE "SHELL:-include memory")  # for the faults
 endfunction()
 
-# The command with such a fault, for the suite.
+# The snowflk command with such a mutant, for the test suite.
 function(snowflk_planted name)
   snowflk_fault(${name})
   add_executable(snowflk_planted_${name}
@@ -35,7 +35,7 @@ target_link_libraries(snowflk_mutant PRIVATE snowflk_core_options)
 target_compile_options(snowflk_mutant PRIVATE -O2 -w -fno-exceptions -fno-rtti)
 snowflk_precompile(snowflk_mutant)
 
-# Makes mutant_PROGRAM. Its core is not joined: a joined source may inline the unbroken code.
+# Defines mutant_PROGRAM. Its core is not a unity build, which could inline the unmutated code.
 function(snowflk_mutate program)
   add_executable(mutant_${program} EXCLUDE_FROM_ALL $<TARGET_OBJECTS:snowflk_mutant>
     $<TARGET_OBJECTS:snowflk_core_apart> $<TARGET_OBJECTS:${program}>)
@@ -44,7 +44,7 @@ function(snowflk_mutate program)
   target_link_options(mutant_${program} PRIVATE LINKER:--allow-multiple-definition)
 endfunction()
 
-# The command with a core that tells `sim hunt` its edges and comparisons (tools/corpus).
+# The snowflk command with edge and comparison coverage for `sim hunt` (tools/corpus).
 file(GLOB_RECURSE core_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/core/*.cpp)
 snowflk_take(untraced core_sources ../core/bitcask/testing
   ../core/raft/invariants.cpp)
