@@ -1,6 +1,6 @@
-# Writes the header OUTPUT with the name of the build: the version, and the commit if git knows it.
-# If the sources differ from that commit, a hash follows, made of the changes to tracked files and
-# of the untracked ones. Each build runs this; OUTPUT is only written if the name has changed.
+# Writes the build id to the header OUTPUT: the version, plus the commit if git knows it. A dirty
+# tree appends a hash of its diff and untracked files. Runs in every build, but touches OUTPUT only
+# when the id changes.
 #
 #   cmake -D OUTPUT=FILE -D VERSION=0.2.0 -D SOURCE=DIRECTORY [-D ID=NAME] -P build_id.cmake
 function(git result)

@@ -1,12 +1,13 @@
-# Cold code runs for less time than it would take to optimise it: commands, reports and tests.
+# Lower optimisation levels for cold code (commands, reports and tests), where optimising costs more
+# time than it saves.
 #
-# The product stays at -O1, because a user's linker may take an inline function of the simulator
-# from cold code.
+# Shipped code stays at -O1, because a user's linker may pick the cold copy of one of the
+# simulator's inline functions.
 set(SNOWFLK_COLD_OPTIONS $<$<CONFIG:Release>:-O1>)
 set(SNOWFLK_TEST_OPTIONS $<$<CONFIG:Release>:-Og>)
 if(SNOWFLK_SANITIZE AND NOT SNOWFLK_FUZZ)
   if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
-    # Each check is a call, which halves the machine code.
+    # Emitting ASan checks as calls halves the code size.
     set(SNOWFLK_TEST_OPTIONS $<$<CONFIG:Release>:-O0> -fsanitize-address-outline-instrumentation)
   endif()
   set(SNOWFLK_COLD_OPTIONS ${SNOWFLK_TEST_OPTIONS})

@@ -1,4 +1,4 @@
-# Refuses a compiler that is too old for the sources. std::expected is the newest thing they need.
+# Rejects compilers that are too old. std::expected is the newest feature that the sources need.
 if(NOT SNOWFLK_COMPILER_FITS)
   try_compile(SNOWFLK_COMPILER_FITS
     SOURCE_FROM_CONTENT fits.cpp "#include <expected>\nint main() { std::expected<int, int>{}; }\n"

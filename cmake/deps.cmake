@@ -3,8 +3,8 @@
 #
 # Each folder calls snowflk_need_<name>() for what it uses; a second call does nothing.
 include_guard(GLOBAL)
-# A target that one folder has found can be linked in all folders. Inside another project, its name
-# stays free for that project.
+# Make imported targets visible in all folders, except as a subproject, where their names could
+# clash with the parent's.
 set(CMAKE_FIND_PACKAGE_TARGETS_GLOBAL ${PROJECT_IS_TOP_LEVEL})
 
 # Makes snowflk::dep::<name> from the given targets. Their headers become system headers, so that
@@ -21,7 +21,7 @@ function(snowflk_dep name)
   add_library(snowflk::dep::${name} ALIAS snowflk_dep_${name})
 endfunction()
 
-# Ends the configuration. Within snowflk_find_missing(), it only ends the calling function.
+# Fails the configuration. Under snowflk_find_missing(), records the library and returns instead.
 macro(snowflk_missing name debian_package)
   if(NOT DEFINED snowflk_missing_so_far)
     message(FATAL_ERROR "${name} is missing: install it (on Debian: ${debian_package})")
@@ -31,7 +31,7 @@ macro(snowflk_missing name debian_package)
   return()
 endmacro()
 
-# Names the libraries that snowflk::snowflk needs and the machine lacks, or leaves `result` empty.
+# Sets `result` to the missing dependencies of snowflk::snowflk, if any.
 function(snowflk_find_missing result)
   set(snowflk_missing_so_far "")
   foreach(name cli11 fmt json openssl spdlog yaml zlib)
@@ -123,8 +123,7 @@ function(snowflk_need_fmt)
   set(SNOWFLK_FMT_VERSION ${fmt_VERSION} CACHE INTERNAL "")
 endfunction()
 
-# Header-only: binding the 1500 symbols of the shared library at every start took `snowflk version`
-# longer than everything else that it does.
+# Used header-only: binding the shared library's 1500 symbols would dominate startup time.
 function(snowflk_need_spdlog)
   if(TARGET snowflk::dep::spdlog)
     return()
@@ -136,9 +135,9 @@ function(snowflk_need_spdlog)
   snowflk_dep(spdlog spdlog::spdlog_header_only)
 endfunction()
 
-# Version 0.7, which Debian has, names its target yaml-cpp; later versions name it
-# yaml-cpp::yaml-cpp. The static library is preferred, because a shared one must be bound at every
-# start. Only a program gets it: it cannot be linked into a shared library.
+# Debian's version 0.7 names its target yaml-cpp; later versions use yaml-cpp::yaml-cpp. Executables
+# link the static library, which starts faster. It cannot be linked into a shared library, so other
+# targets use the shared one.
 function(snowflk_need_yaml)
   if(TARGET snowflk::dep::yaml)
     return()
@@ -165,8 +164,8 @@ function(snowflk_need_yaml)
   endif()
 endfunction()
 
-# Optional: only the benches need it, and they are left out without it. This looks for the headers,
-# because the CMake package asks for Boost, which they do not need.
+# Optional: the benchmarks are skipped without it. Looks for the headers directly, because the CMake
+# package pulls in Boost needlessly.
 function(snowflk_want_msgpack)
   if(TARGET snowflk::dep::msgpack)
     return()

@@ -1,8 +1,8 @@
-# Copies a public header that includes headers of core/, so that it works without the tree.
+# Copies a public header and its includes from core/, so it works outside the source tree.
 include_guard(GLOBAL)
 
-# Writes core/public/snowflk/HEADER and all that it includes to FOLDER/snowflk. The copies of core/
-# lie in snowflk/detail and include each other there, so a user's own folder core/ does no harm.
+# Copies core/public/snowflk/HEADER and its transitive includes to FOLDER/snowflk. Headers from
+# core/ go under snowflk/detail with rewritten includes, so they cannot clash with a user's core/.
 function(snowflk_copy_with_includes header folder)
   set(left snowflk/${header})
   set(seen ${left})

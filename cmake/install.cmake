@@ -12,23 +12,23 @@ function(snowflk_install target name description)
   install(FILES ${made}/${name}.pc DESTINATION ${CMAKE_INSTALL_LIBDIR}/pkgconfig)
 endfunction()
 
-# These are flags, not names: a user's own target `fmt` would take the place of the name.
-# The library loads OpenSSL itself, but a user's own code may rely on these flags for it.
+# Use -l flags, because a bare name such as `fmt` could resolve to a user's own target. The library
+# loads OpenSSL at run time, but user code may rely on these flags to link it.
 set(program_needs -lfmt -lyaml-cpp -lz -lssl -lcrypto)
 snowflk_install(snowflk_raft snowflk-raft "Raft without I/O" -lsnowflk_raft)
-snowflk_install(snowflk_bitcask snowflk-bitcask "Keys and values on disk"
+snowflk_install(snowflk_bitcask snowflk-bitcask "Embedded Bitcask key-value store"
   -lsnowflk_bitcask -pthread)
 if(TARGET snowflk_program)
   snowflk_install(snowflk_program snowflk "Replicates a C++ type, and simulates clusters of it"
     -lsnowflk ${program_needs} -pthread)
   install(TARGETS snowflk OPTIONAL COMPONENT program)
-  # tools/playground builds it. The command looks for it there, from its own folder.
+  # Built by tools/playground. The executable finds it relative to its own location.
   install(FILES ${CMAKE_BINARY_DIR}/share/snowflk/playground.html OPTIONAL COMPONENT program
     DESTINATION ${CMAKE_INSTALL_BINDIR}/../share/snowflk)
   configure_file(${PROJECT_SOURCE_DIR}/cmake/install/program.cmake.in ${made}/program.cmake @ONLY)
   install(CODE "set(executable [[$<TARGET_FILE:snowflk>]])" COMPONENT program)
   install(SCRIPT ${made}/program.cmake COMPONENT program)
-  # A build of this library is all that an installation needs.
+  # Building snowflk_program must be enough to install all libraries.
   add_dependencies(snowflk_program snowflk_raft snowflk_bitcask)
 endif()
 

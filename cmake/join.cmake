@@ -1,12 +1,12 @@
-# Joined compilation: many sources are compiled as one unit, so that the headers which they share
-# are read once, and their templates are instantiated once. That is most of a compiler's work here.
+# Unity builds: many sources are compiled as one unit, so shared headers are parsed and their
+# templates instantiated only once. That work dominates compile time.
 #
-# The sources of a unit share their anonymous namespaces, so no two may define the same name there.
-# A unit may also hide that a source lacks an include, so the preset clang compiles each one alone.
+# The sources of a unit share their anonymous namespaces, so file-local names must be unique. A
+# unity build can also hide a missing include, so the clang preset compiles each source separately.
 include_guard(GLOBAL)
 
-option(SNOWFLK_JOIN "Compile many sources as one" ON)
-set(SNOWFLK_JOIN_MAX 1000 CACHE STRING "The most sources in a unit; fewer rebuild faster")
+option(SNOWFLK_JOIN "Use a unity build" ON)
+set(SNOWFLK_JOIN_MAX 1000 CACHE STRING "Maximum sources per unity unit; fewer rebuild faster")
 
 # snowflk_take(TO FROM [path...]): moves sources from the list FROM to the new list TO. A path is a
 # folder or a file, relative to the current folder, and must exist. Without one, all sources move.
@@ -35,8 +35,8 @@ endfunction()
 
 # snowflk_join(TARGET UNIT [COLD] [path...] [EXCEPT path...])
 #
-# Joins the sources of TARGET in these paths, or all, unless an earlier call has taken them.
-# cold.cmake explains COLD.
+# Compiles TARGET's sources under these paths (default: all) as one unit, skipping those that an
+# earlier call used. See cold.cmake for COLD.
 function(snowflk_join target unit)
   cmake_parse_arguments(PARSE_ARGV 2 arg COLD "" EXCEPT)
   get_target_property(sources ${target} SOURCES)
@@ -48,7 +48,7 @@ function(snowflk_join target unit)
   if(NOT SNOWFLK_JOIN OR NOT taken)
     return()
   endif()
-  # The unit names no absolute path, so ccache finds it from another checkout.
+  # Use relative paths, so that checkouts share ccache entries.
   string(REPLACE ";${PROJECT_SOURCE_DIR}/" ";" taken ";${taken}")
   list(POP_FRONT taken)
   list(SORT taken)

@@ -32,7 +32,7 @@ set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_SECTION libdevel)
 set(CPACK_DEBIAN_DEVELOPMENT_DESCRIPTION
   "snowflk replicates a C++ type with Raft, and simulates clusters of it.
 This package has static libraries, headers, and files for CMake and pkg-config.")
-# These have the libraries of program_needs in install.cmake.
+# Keep in sync with program_needs in install.cmake.
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS "libfmt-dev, libyaml-cpp-dev, zlib1g-dev, libssl-dev")
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_SUGGESTS snowflk)
 

@@ -42,8 +42,7 @@ foreach(objects run_objects all_objects)
   list(TRANSFORM ${objects} REPLACE ".+" "$<TARGET_OBJECTS:snowflk_\\0>")
 endforeach()
 
-# The whole command as one library: a program that replicates a type of its own links it
-# (snowflk/replicated.hpp).
+# The whole CLI as a library, for programs that replicate their own type (snowflk/replicated.hpp).
 snowflk_need_yaml()
 find_package(Threads REQUIRED)
 add_library(snowflk_program STATIC ${all_objects})
@@ -57,8 +56,8 @@ add_library(snowflk::snowflk ALIAS snowflk_program)
 
 add_executable(snowflk cli/main.cpp ${all_objects})
 target_link_libraries(snowflk PRIVATE snowflk_program snowflk_core_options snowflk_warnings)
-# Binding the symbols of shared C++ libraries takes longer than all else in a start. So the command
-# contains them, if it can contain them all.
+# Binding the symbols of shared C++ libraries dominates startup time, so link them statically if all
+# of them are available that way.
 include(CheckLinkerFlag)
 check_linker_flag(CXX -static-libstdc++ SNOWFLK_HAS_STATIC_LIBSTDCXX)
 if(SNOWFLK_HAS_STATIC_LIBSTDCXX AND SNOWFLK_YAML_ARCHIVE AND SNOWFLK_FMT_VERSION MATCHES "^9[.]"
@@ -67,7 +66,7 @@ if(SNOWFLK_HAS_STATIC_LIBSTDCXX AND SNOWFLK_YAML_ARCHIVE AND SNOWFLK_FMT_VERSION
   target_link_libraries(snowflk PRIVATE snowflk::dep::fmt)
   snowflk_distrust_string_warnings(snowflk)
   target_link_options(snowflk PRIVATE -static-libstdc++ -static-libgcc LINKER:--as-needed)
-  # A start touches fewer pages with these. A C library that names DT_RELR can load the result.
+  # These flags reduce page faults at startup. They need a C library that supports DT_RELR.
   set(compact LINKER:--gc-sections,-z,pack-relative-relocs)
   check_linker_flag(CXX ${compact} SNOWFLK_CAN_PACK_RELOCATIONS)
   include(CheckCXXSymbolExists)

@@ -16,7 +16,7 @@ foreach(component IN LISTS CPACK_COMPONENTS_ALL)
   endforeach()
   file(WRITE "${doc}/changelog" "snowflk (${CPACK_PACKAGE_VERSION}) unstable; urgency=medium
 
-  * The commits of the repository tell what has changed.
+  * See the repository's commit log for changes.
 
  -- ${CPACK_PACKAGE_CONTACT}  ${date}
 ")

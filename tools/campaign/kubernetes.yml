@@ -12,7 +12,7 @@ spec:
   maxFailedIndexes: 100   # shards that found failures do not stop the others
   podFailurePolicy:
     rules:
-      - action: FailIndex # failures found (42) or wrong usage (1): a retry ends the same
+      - action: FailIndex # failures found (42) or wrong usage (1): retrying cannot help
         onExitCodes: {containerName: campaign, operator: In, values: [1, 42]}
       - action: Ignore    # stopped before the end (8): the next pod resumes it
         onExitCodes: {containerName: campaign, operator: In, values: [8]}

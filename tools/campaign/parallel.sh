@@ -32,7 +32,7 @@ seq 0 $((shards - 1)) |
 # Column 2 is the machine, 7 the exit code: 255 if ssh failed, 127 if the command is missing.
 lost=$(awk -F '\t' 'NR > 1 && $7 !~ /^(0|8|42)$/ {print $2 ": " $7}' "$jobs" | sort -u | paste -sd,)
 why=2; [[ ! $lost =~ ': 1'(,|$) ]] || why=1
-[ -d "$campaign" ] || stop $why "nothing is in $campaign; what machines said: ${lost:-nothing}"
+[ -d "$campaign" ] || stop $why "nothing is in $campaign; exit codes by host: ${lost:-nothing}"
 parts=("$campaign"/shard-*-of-"$(printf %05d "$shards")")
 "$snowflk" sim campaign merge "${parts[@]}" --into "$out/merged.ndjson"; code=$?
 "$snowflk" sim campaign report "${parts[@]}" --into "$out/report.html" >&2

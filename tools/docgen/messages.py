@@ -23,7 +23,7 @@ def describe_field(name: str, struct_body: str) -> str:
 def messages(program: Program) -> Iterator[str]:
     headers = [Path("core/raft/messages.hpp"), *Path("core/wire").glob("*.hpp")]
     source = "".join(header.read_text() for header in headers)
-    lines = [table(("kind", "name", "since minor", "fields", "meaning"), [])]
+    lines = [table(("kind", "name", "since protocol version", "fields", "meaning"), [])]
     for kind, name, since, *fields in sorted(program.rows("message"), key=lambda it: int(it[0])):
         pattern = rf'{DOC_COMMENT}^struct .*\n.* kName = "{name}";((?s:.*?))^}};'
         comment, body = find(pattern, source).groups()

@@ -41,13 +41,13 @@ def mutants(_: Program) -> Iterator[str]:
     rows = [(mutant.name, mutant.field("rule"), mutant.field("property"))
             for mutant in map(Mutant, Path("tests/mutants").glob("*.mutant"))]
     rows.sort(key=lambda row: re.sub(r"\d+", lambda number: number[0].zfill(9), row[0]))
-    yield table(("mutant", "the rule that it breaks", "what is lost"), rows)
+    yield table(("mutant", "rule that it breaks", "violated property"), rows)
 
 
 def properties(program: Program) -> Iterator[str]:
     yield "# Properties"
     yield ("`snowflk help checks` prints these tables. "
-           "[CHECKS.md](../test/CHECKS.md) says how a run is judged.")
+           "[CHECKS.md](../test/CHECKS.md) explains how a run is checked.")
     yield program.help("checks", "--markdown")
 
 
@@ -64,7 +64,7 @@ def scenario_keys(program: Program) -> Iterator[str]:
     yield """# Keys of a scenario
 
 `snowflk help scenario` prints these tables. [SCENARIOS.md](../test/SCENARIOS.md) shows their use.
-`snowflk help scenario KEY` prints one row or table. A fault whose `_every` is 0s never comes.
+`snowflk help scenario KEY` prints one row or table. A fault whose `_every` is 0s is disabled.
 The events are those of the [node](../../core/node/api/events.hpp), of
 [Raft](../../core/raft/events.hpp) and of the [store](../../core/bitcask/io/events.hpp)."""
     yield program.help("scenario", "--markdown")

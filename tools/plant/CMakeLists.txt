@@ -1,4 +1,4 @@
-# The program that writes a mutant into the sources (main.cpp), and its rules as a library for tests.
+# The tool that applies mutants to the sources (main.cpp). Its logic is a library, for tests.
 add_library(snowflk_plant_rules STATIC plant.cpp rules.cpp)
 target_include_directories(snowflk_plant_rules PUBLIC ${PROJECT_SOURCE_DIR})
 target_link_libraries(snowflk_plant_rules PRIVATE snowflk_warnings)

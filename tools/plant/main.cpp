@@ -3,8 +3,8 @@
 // usage: snowflk_plant where TOP MUTANT...     prints each mutant with the sources that it changes
 //        snowflk_plant copy TOP MUTANT OUTPUT  writes the changed sources into one file
 //        snowflk_plant edit TOP MUTANT         changes the sources themselves
-//        snowflk_plant draw TOP SEED N FOLDER  makes N mutants by rule: FOLDER/R1.mutant and so on;
-//                                              prints how many there could be
+//        snowflk_plant draw TOP SEED N FOLDER  makes N random mutants: FOLDER/R1.mutant and so on;
+//                                              prints the number of candidates
 //
 // Exit codes: 0 done, 1 a mutant does not apply, 2 wrong arguments.
 #include <algorithm>
@@ -31,7 +31,7 @@ std::string text_of(const fs::path& file) {
   return text.str();
 }
 
-/// A file that has this text already keeps its time, so that it is not compiled again.
+/// Leaves an unchanged file untouched, so that it is not recompiled.
 bool put(const fs::path& file, const std::string& text) {
   if (text_of(file) == text) return true;
   if (std::ofstream{file, std::ios::binary} << text << std::flush) return true;
@@ -50,7 +50,7 @@ Tree tree_at(const fs::path& top) {
   return Tree{std::move(files)};
 }
 
-/// Empty: the mutant does not apply, and the reason was printed.
+/// Returns the mutated files. If the mutant does not apply, prints why and returns none.
 std::vector<File> changed_by(const Tree& tree, const std::string& mutant) {
   auto changed = tree.with(text_of(mutant));
   if (changed) return std::move(*changed);
@@ -58,7 +58,7 @@ std::vector<File> changed_by(const Tree& tree, const std::string& mutant) {
   return {};
 }
 
-/// Whether random mutants may be in this source.
+/// Whether this source is eligible for random mutation.
 bool is_sampled(const std::string& path) {
   const auto is_below = [&](const char* folder) { return path.starts_with(folder); };
   return std::ranges::any_of(

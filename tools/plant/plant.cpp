@@ -12,10 +12,10 @@ struct Edit {
   std::string replace;
 };
 
-/// A text without its white space and comments.
+/// Source text with whitespace and comments stripped.
 struct Code {
   std::string text;
-  std::vector<std::size_t> places;  // by character: its offset in the whole text
+  std::vector<std::size_t> places;  // each character's offset in the original text
 };
 
 Code code_of(std::string_view text) {
@@ -52,7 +52,7 @@ std::expected<std::vector<Edit>, std::string> edits_of(std::string_view mutant) 
   return edits;
 }
 
-/// False: `text` does not have the text to find.
+/// Returns false if `text` does not contain `edit.find`.
 bool apply(const Edit& edit, std::string& text) {
   const Code code = code_of(text);
   const std::string wanted = code_of(edit.find).text;

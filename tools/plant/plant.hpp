@@ -1,4 +1,5 @@
-// Applies a mutant to sources. A mutant names text, not places (tests/mutants/README.md).
+// Applies a mutant to the sources. Mutants match code by its text instead of by file and line, so
+// they survive moves and reformatting (tests/mutants/README.md).
 #pragma once
 
 #include <expected>
@@ -14,18 +15,18 @@ struct File {
   friend bool operator==(const File&, const File&) = default;
 };
 
-/// The sources in which mutants look for their texts.
+/// The set of source files that mutants are matched against.
 class Tree {
  public:
   explicit Tree(std::vector<File> files);
 
-  /// The files that `mutant` changes, with their new texts; or why it does not apply.
+  /// Returns the mutated copies of the files that `mutant` changes, or an error message.
   [[nodiscard]] std::expected<std::vector<File>, std::string> with(std::string_view mutant) const;
   [[nodiscard]] const std::vector<File>& files() const { return files_; }
 
  private:
   std::vector<File> files_;
-  std::vector<std::string> code_;  // by file: its text without white space and comments
+  std::vector<std::string> code_;  // each file's text without whitespace and comments
 };
 
 }  // namespace snowflk::plant

@@ -28,7 +28,7 @@ Text bare(Text line) {
   return line.substr(0, line.find_last_not_of(' ') + 1);
 }
 
-/// The first `wanted` from `from` on that no bracket encloses which opens there or later.
+/// Finds the first `wanted` at or after `from` that is at the same bracket depth as `from`.
 std::size_t find_outside(Text code, Text wanted, std::size_t from) {
   int depth = 0;
   for (std::size_t at = from; at < code.size() && depth >= 0; ++at) {
@@ -39,7 +39,7 @@ std::size_t find_outside(Text code, Text wanted, std::size_t from) {
   return kNowhere;
 }
 
-/// Whether it is a call, an assignment, or an `if` with its statement. A declaration is none.
+/// Whether `code` is a complete call, assignment, `if` or `for`. Declarations do not count.
 bool is_whole_statement(Text code) {
   if (!code.ends_with(';') || find_outside(code, ";", 0) != code.size() - 1) return false;
   if (code.starts_with("if (") || code.starts_with("for (")) return true;
@@ -89,7 +89,7 @@ class Rules {
     }
   }
 
-  /// The node still waits for an operation, but for one that does not make the same thing durable.
+  /// Swaps a sync for a sync of something else, so the node still gets the completion it waits for.
   void leave_out_sync() {
     constexpr Text kRule = "a sync is left out";
     constexpr Text kOfDirectory = "SyncDirectory{}";
@@ -102,7 +102,7 @@ class Rules {
   }
 
  private:
-  /// Keeps what stands before the first operator, or what stands behind it.
+  /// Splits a condition at its first top-level || (or else &&), and emits a mutation for each side.
   void halve(std::size_t begin, std::size_t end) {
     if (find_outside(code_, " ? ", begin) < end) return;
     std::size_t at = find_outside(code_, " || ", begin);
@@ -131,7 +131,7 @@ std::vector<Change> changes_of(const File& file) {
   std::vector<Change> changes;
   const std::vector<std::string> lines = lines_in(file.text);
   bool begins = true;   // a statement begins with this line
-  bool spared = false;  // the present statement is not changed
+  bool spared = false;  // the current statement is exempt from mutation
   for (std::size_t at = 0; at < lines.size(); ++at) {
     const Text code = bare(lines[at]);
     if (code.empty() || code.starts_with('#')) continue;
@@ -155,7 +155,7 @@ void shuffle(std::vector<Change>& changes, std::string_view seed) {
   for (Change& change : changes) {
     const std::string text = change.path + change.before + change.after;
     u64 rank = hash64(as_bytes(text), key);
-    while (ranked.contains(rank)) rank = mix64(rank + 1);  // Equal lines of a file take turns.
+    while (ranked.contains(rank)) rank = mix64(rank + 1);  // Break ties between duplicate lines.
     ranked.emplace(rank, std::move(change));
   }
   changes.clear();

@@ -1,8 +1,8 @@
-// Makes mutants by rule, at any place of a source: a statement is dropped, a condition is negated
-// or halved, a bound is off by one, a sync is left out.
+// Generates mutants with simple operators: drop a statement, negate a condition or drop half of it,
+// shift a bound by one, or omit a sync.
 //
-// The rules read lines as clang-format leaves them. They know no types, so some of their mutants do
-// not compile. Assertions and marks are not changed.
+// The operators work on clang-formatted lines without type information, so some mutants do not
+// compile. Assertions and coverage points are never mutated.
 #pragma once
 
 #include <string>
@@ -13,10 +13,10 @@
 
 namespace snowflk::plant {
 
-/// One line of a source, and what a rule makes of it.
+/// A mutation of one source line.
 struct Change {
   std::string path;
-  std::size_t line = 0;  // 1 is the first
+  std::size_t line = 0;  // 1-based
   std::string_view rule{};
   std::string before{};
   std::string after{};
@@ -24,12 +24,13 @@ struct Change {
 
 std::vector<Change> changes_of(const File& file);
 
-/// Puts `changes` into the order that `seed` gives them. The rank of a change depends on its text,
-/// not on its line, so a seed draws nearly the same sample from a later commit.
+/// Shuffles `changes` deterministically. The order depends on each change's text, not its line
+/// number, so a seed selects nearly the same sample at a later commit.
 void shuffle(std::vector<Change>& changes, std::string_view seed);
 
-/// The text of a mutant's file; empty if no lines around the change tell it from all others.
-/// REQUIRES: `change` is one of `file`, which is in `tree`.
+/// Returns the contents of a .mutant file, or "" if the surrounding lines cannot identify the
+/// change uniquely.
+/// REQUIRES: `change` belongs to `file`, which is in `tree`.
 std::string mutant_of(const Change& change, const File& file, const Tree& tree);
 
 }  // namespace snowflk::plant

@@ -1,5 +1,5 @@
-// The calls that -fsanitize-coverage puts into the core of snowflk_traced. They tell a hunt which
-// edges of the code were taken, and which comparisons were at their bound.
+// The -fsanitize-coverage callbacks of snowflk_traced. They report to the hunt which control-flow
+// edges ran, and which comparisons were at their boundary.
 #include <cstdint>
 #include <utility>
 
@@ -10,13 +10,13 @@ namespace {
 using snowflk::u64;
 using snowflk::sim::hunt::reach_code;
 
-/// It does not depend on where the program was loaded.
+/// A code address that is independent of the program's load address.
 u64 place_of(const void* code) {
   return reinterpret_cast<std::uintptr_t>(code) - reinterpret_cast<std::uintptr_t>(&place_of);
 }
 
 void compared(const void* code, u64 one, u64 other) {
-  // The call takes five bytes, so it has five places.
+  // A call instruction is five bytes long, so each of the five outcomes gets its own address.
   const u64 relation = one - other + 1 <= 2 ? one - other + 1 : one < other ? 3 : 4;
   reach_code(place_of(code) - relation);
 }

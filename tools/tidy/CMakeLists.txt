@@ -1,5 +1,4 @@
-# The checker of the tree (tidy.hpp): its rules as a library, so that tests can call them, and the
-# command.
+# The project linter (tidy.hpp). Its rules are a library, so that tests can call them.
 file(GLOB tidy_sources CONFIGURE_DEPENDS *.cpp)
 list(FILTER tidy_sources EXCLUDE REGEX "/main\\.cpp$")
 add_compile_options(${SNOWFLK_COLD_OPTIONS})

@@ -1,4 +1,4 @@
-// Which folder may include which: the table, and the check of one file against it.
+// Layering rules: which folder may include which.
 #include <algorithm>
 #include <array>
 
@@ -25,7 +25,7 @@ const std::array kArrows{
     Arrow{"core/node",
           {"core/base", "core/trace", "core/raft", "core/bitcask", "core/wire", "core/machine"}},
     Arrow{"core/typed", {"core/base", "core/bitcask", "core/machine", "core/kv", "snowflk"}},
-    Arrow{"snowflk", {}},  // what users include lies in core/public
+    Arrow{"snowflk", {}},  // the public headers in core/public
     Arrow{"sim/host", {"core", "snowflk", "sim", "real/node/running_nodes.hpp"}},
     Arrow{"sim", {"core", "snowflk"}},
     Arrow{"real", {"core", "snowflk"}},
@@ -33,8 +33,8 @@ const std::array kArrows{
     Arrow{"tests", {"core", "snowflk", "sim", "real", "tools"}},
 };
 
-/// A folder with topics. A topic includes only those before it, and none of the files beside them.
-/// A subfolder that is not listed counts as such files.
+/// The subfolders of `folder`, lowest layer first. Each may include only earlier ones, and neither
+/// unlisted subfolders nor the files directly in `folder`.
 struct Layers {
   std::string_view folder;
   std::vector<std::string_view> topics;
@@ -66,8 +66,8 @@ const std::array kLayers{
             "check", "tlc", "data", "server", "demo"}},
 };
 
-/// The only headers with a dot in their names that core may include. They are for the processor's
-/// instructions and features. The headers of the C++ library have no dot.
+/// The only non-standard headers that core may include: CPU intrinsics and feature detection.
+/// Standard C++ headers are recognised by having no dot in their names.
 constexpr std::array<std::string_view, 3> kCoreHeadersWithDot{"nmmintrin.h", "immintrin.h",
                                                               "cpuid.h"};
 
@@ -100,7 +100,7 @@ std::string wrong_topic(std::string_view path, std::string_view header) {
     if (!lies_in(path, layers.folder) || !lies_in(header, layers.folder)) continue;
     for (const std::string_view topic : layers.topics) {
       const std::string folder = std::string{layers.folder} + "/" + std::string{topic};
-      if (lies_in(header, folder)) break;  // The topic may have layers of its own.
+      if (lies_in(header, folder)) break;  // Allowed here; nested layers are checked later.
       if (lies_in(path, folder)) return must_not(folder, header);
     }
   }
@@ -136,7 +136,7 @@ std::vector<Finding> check_arrows(const Source& source) {
     const bool standard =
         system.find_first_of("./") == std::string_view::npos ||
         std::ranges::find(kCoreHeadersWithDot, system) != kCoreHeadersWithDot.end();
-    // The library includes no test framework. These headers are for users who have one.
+    // Optional adapter headers may include their test framework.
     const bool adapts =
         (source.path == "core/public/snowflk/rapidcheck.hpp" && system == "rapidcheck.h") ||
         (lies_in(source.path, "core/public/snowflk/frameworks") &&
@@ -144,7 +144,7 @@ std::vector<Finding> check_arrows(const Source& source) {
     if (lies_in(source.path, "core") && !standard && !adapts) {
       findings.push_back(
           {source.path, number,
-           "core includes the standard library alone, not <" + std::string{system} + ">"});
+           "core may include only the standard library, not <" + std::string{system} + ">"});
     }
   }
   return findings;
@@ -161,13 +161,13 @@ std::vector<Finding> check_unused_headers(std::span<const Source> sources) {
   std::vector<Finding> findings;
   for (const Source& source : sources) {
     if (!source.path.ends_with(".hpp")) continue;
-    // What users include lies in core/public, and is named from there.
+    // Public headers are included relative to core/public.
     std::string_view name = source.path;
     if (constexpr std::string_view kPublic = "core/public/"; name.starts_with(kPublic)) {
       name.remove_prefix(kPublic.size());
     }
     if (std::ranges::binary_search(needed, name)) continue;
-    findings.push_back({source.path, 0, "nobody includes this header: remove it"});
+    findings.push_back({source.path, 0, "unused header: remove it"});
   }
   return findings;
 }

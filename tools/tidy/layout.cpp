@@ -1,4 +1,4 @@
-// The layout of a file, and the figures over all files.
+// Line length and whitespace checks, and source statistics.
 #include <algorithm>
 
 #include "tools/tidy/tidy.hpp"
@@ -9,13 +9,13 @@ namespace {
 constexpr int kColumnsMax = 100;
 constexpr int kLinesAim = 400;
 
-/// Counts characters, not bytes: the later bytes of a UTF-8 character have no column of their own.
+/// Counts characters by skipping UTF-8 continuation bytes.
 int columns_of(std::string_view line) {
   return static_cast<int>(std::ranges::count_if(
       line, [](char c) { return (static_cast<unsigned char>(c) & 0xC0U) != 0x80U; }));
 }
 
-/// Whether the file's lines are limited. Prose and data may be as wide as they need.
+/// Whether the column limit applies. Prose and data files are exempt.
 bool has_columns(std::string_view path) {
   return !path.ends_with(".md") && !path.ends_with(".json") && !path.ends_with(".golden") &&
          !path.ends_with(".mutant") && !path.ends_with(".txt") && !path.ends_with(".html") &&
@@ -26,7 +26,7 @@ bool has_columns(std::string_view path) {
 
 std::vector<Finding> check_layout(const Source& source) {
   std::vector<Finding> findings;
-  if (source.path.ends_with(".input")) return findings;  // Inputs of a fuzzer are bytes, not text.
+  if (source.path.ends_with(".input")) return findings;  // Fuzzer inputs are binary.
   const bool code = source.path.ends_with(".cpp") || source.path.ends_with(".hpp");
   int number = 0;
   for (const std::string_view line : lines_of(source.text)) {
@@ -36,14 +36,14 @@ std::vector<Finding> check_layout(const Source& source) {
       findings.push_back({source.path, number, std::to_string(columns) + " columns, 100 at most"});
     }
     if (line.ends_with(' ') || line.ends_with('\t') || line.ends_with('\r')) {
-      findings.push_back({source.path, number, "space at the end of the line"});
+      findings.push_back({source.path, number, "trailing whitespace"});
     }
     if (code && line.find('\t') != std::string_view::npos) {
       findings.push_back({source.path, number, "a tab: indent with spaces"});
     }
   }
   if (!source.text.empty() && !source.text.ends_with('\n')) {
-    findings.push_back({source.path, number, "no end of line at the end of the file"});
+    findings.push_back({source.path, number, "no newline at the end of the file"});
   }
   return findings;
 }

@@ -1,4 +1,4 @@
-// Checks that the tree keeps its rules.
+// Command line of the project linter (tidy.hpp).
 //
 // usage: snowflk_tidy tree TOP            checks every file of the tree at TOP
 //        snowflk_tidy symbols ARCHIVE     checks which symbols the core's archive needs

@@ -1,4 +1,4 @@
-// Proof that the core does no I/O: its archive needs only the symbols of this short list.
+// Checks that the core does no I/O: its archive may import only the symbols on this allowlist.
 #include <algorithm>
 #include <array>
 #include <set>
@@ -8,7 +8,7 @@
 namespace snowflk::tidy {
 namespace {
 
-// Allocating, copying and comparing memory, and ending the process.
+// Memory allocation, copying and comparison, and abort().
 constexpr std::array<std::string_view, 11> kNames{
     "abort",  "memchr", "memcmp", "memcpy", "memmove", "memset", "strlen",
     "bcmp",    // clang replaces memcmp() == 0 by it
@@ -17,8 +17,8 @@ constexpr std::array<std::string_view, 11> kNames{
     "_ZdlPvm"  // operator delete(void*, unsigned long)
 };
 constexpr std::array kBeginnings{
-    // std::__throw_…: the library calls these where a container cannot grow. The core has no
-    // exceptions, so they end the process.
+    // std::__throw_*: called when, for example, a container cannot grow. The core catches no
+    // exceptions, so these terminate the process.
     std::string_view{"_ZSt17__throw_"},
     std::string_view{"_ZSt20__throw_"},
     std::string_view{"_ZSt24__throw_"},
@@ -31,12 +31,11 @@ constexpr std::array kBeginnings{
     // std::string's own functions.
     std::string_view{"_ZNSt7__cxx1112basic_stringIcSt11char_traitsIcESaIcEE"},
     std::string_view{"_ZNKSt7__cxx1112basic_stringIcSt11char_traitsIcESaIcEE"},
-    // The compiler adds these: to count bits, to ask for the processor's features, to guard the
-    // stack.
+    // Emitted by the compiler for popcount, CPU feature detection and stack protection.
     std::string_view{"__popcount"},
     std::string_view{"__cpu_"},
     std::string_view{"__stack_chk_fail"},
-    // Interfaces, and constants that are made when they are first used.
+    // Runtime support for virtual functions and function-local statics.
     std::string_view{"__cxa_pure_virtual"},
     std::string_view{"__cxa_guard_"},
     std::string_view{"__cxa_atexit"},
@@ -57,7 +56,8 @@ std::vector<Finding> check_symbols(std::string_view archive, std::string_view nm
   std::set<std::string_view> undefined;
   for (const std::string_view line : lines_of(nm)) {
     const std::size_t name_end = line.find(' ');
-    if (name_end == std::string_view::npos || name_end + 1 >= line.size()) continue;  // a member
+    // Skip the heading of an archive member.
+    if (name_end == std::string_view::npos || name_end + 1 >= line.size()) continue;
     const char type = line[name_end + 1];
     if (line.ends_with(':')) continue;
     const bool asked_for = type == 'U' || type == 'w' || type == 'v';

@@ -1,4 +1,4 @@
-// Text as the rules see it: lines, and code without comments and literals.
+// Text helpers: splitting lines, and blanking comments and literals.
 #include <algorithm>
 
 #include "tools/tidy/tidy.hpp"
@@ -24,7 +24,7 @@ std::vector<std::string_view> lines_of(std::string_view text) {
 
 namespace {
 
-/// Replaces [from, to) of `code` by blanks, but keeps the ends of lines. Returns `to`.
+/// Replaces [from, to) of `code` with spaces, keeping newlines. Returns the end position.
 std::size_t blank(std::string& code, std::size_t from, std::size_t to) {
   to = std::min(to, code.size());
   for (std::size_t i = from; i < to; ++i) {
@@ -33,13 +33,13 @@ std::size_t blank(std::string& code, std::size_t from, std::size_t to) {
   return to;
 }
 
-/// The position behind the next `end` at or after `from`.
+/// The position just past the next `end` at or after `from`.
 std::size_t behind(std::string_view text, std::string_view end, std::size_t from) {
   const std::size_t found = text.find(end, from);
   return found == std::string_view::npos ? text.size() : found + end.size();
 }
 
-/// The position behind the closing quote of the literal that begins at `open`.
+/// The position just past the closing quote of the literal that starts at `open`.
 std::size_t behind_literal(std::string_view text, std::size_t open) {
   const char quote = text[open];
   std::size_t at = open + 1;
@@ -49,7 +49,7 @@ std::size_t behind_literal(std::string_view text, std::size_t open) {
   return std::min(at + 1, text.size());
 }
 
-/// The name in an #include line is no literal: check_arrows() reads it.
+/// The path in an #include must not be blanked, because check_arrows() reads it.
 bool on_include_line(std::string_view text, std::size_t at) {
   const std::size_t line = text.rfind('\n', at) + 1;  // npos + 1 is 0
   return text.substr(line).starts_with("#include");
@@ -79,7 +79,8 @@ std::string code_of(std::string_view text) {
       blank(code, at + 1, end - 1);
       at = end;
     } else if (rest.front() == '\'' && (at == 0 || !is_word_char(text[at - 1]))) {
-      const std::size_t end = behind_literal(text, at);  // Not the ' of 1'000.
+      // A character literal, not a digit separator.
+      const std::size_t end = behind_literal(text, at);
       blank(code, at + 1, end - 1);
       at = end;
     } else {

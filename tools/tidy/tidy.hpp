@@ -1,8 +1,9 @@
-// The rules of this tree that no compiler checks: which folder may include which, words that a
-// folder must not use, layout, unused headers, and the symbols that the core may need from outside.
+// A linter for project rules that the compiler cannot check: layering, banned identifiers,
+// whitespace, unused headers, and the symbols that the core may import. Together they keep the core
+// sans-IO and the simulator deterministic.
 //
-// Owns the rules, not the files: everything here judges text that it is given. There are no
-// exemptions.
+// The checks are pure functions of the text, and findings cannot be suppressed. They do not parse
+// C++ or expand macros, so they miss a banned construct behind an alias.
 #pragma once
 
 #include <span>
@@ -12,14 +13,13 @@
 
 namespace snowflk::tidy {
 
-/// A file of the tree. `path` is relative to its top, with slashes.
+/// A source file. `path` is relative to the repository root, with forward slashes.
 struct Source {
   std::string path;
   std::string text;
 };
 
-/// What is wrong, where, and what to do instead. Printed as `path:line: sentence`; line 0 means the
-/// whole file.
+/// A rule violation, printed as "path:line: message". Line 0 means the whole file.
 struct Finding {
   std::string path;
   int line = 0;
@@ -29,24 +29,24 @@ struct Finding {
 
 std::string to_text(const Finding& finding);
 
-/// Lines without their ends.
+/// Splits `text` into lines, without the newlines.
 std::vector<std::string_view> lines_of(std::string_view text);
 
 /// Whether `c` can be part of an identifier.
 bool is_word_char(char c);
 
-/// The code of a C++ file: comments and the contents of literals are replaced by blanks, and every
-/// line stays where it was.
+/// Returns C++ source with comments and the contents of literals blanked. Line numbers are
+/// preserved.
 std::string code_of(std::string_view text);
 
-/// Which folder may include which: base <- trace <- {raft, bitcask, wire} <- kv <- node <- {sim,
-/// real} <- {tests, tools}. Besides its own headers, core includes only the standard library.
+/// Checks includes against the layering: base <- trace <- {raft, bitcask, wire} <- machine <- {kv,
+/// node} <- {sim, real} <- {tests, tools}. Core may otherwise include only the standard library.
 std::vector<Finding> check_arrows(const Source& source);
 
-/// Words that a folder must not use, each with what to use instead.
+/// Finds identifiers that are banned in the file's folder, and suggests replacements.
 std::vector<Finding> check_words(const Source& source);
 
-/// 100 columns, no trailing space, no tabs, an end of line at the end.
+/// Requires at most 100 columns, no trailing whitespace, no tabs, and a final newline.
 std::vector<Finding> check_layout(const Source& source);
 
 /// Headers that no file in `sources` includes.
@@ -57,11 +57,11 @@ std::vector<Finding> check_unused_headers(std::span<const Source> sources);
 /// a cycle appears in at least one finding.
 std::vector<Finding> check_cycles(std::span<const Source> sources);
 
-/// Symbols that the core's archive needs from outside and that are not allowed. `nm` is the output
-/// of `nm -P -g ARCHIVE`.
+/// Finds disallowed undefined symbols in the core's archive. `nm` is the output of `nm -P -g
+/// ARCHIVE`.
 std::vector<Finding> check_symbols(std::string_view archive, std::string_view nm);
 
-/// Figures that are printed and not enforced.
+/// Source statistics. They are printed, not enforced.
 struct Figures {
   int files = 0;
   int lines = 0;
@@ -70,7 +70,7 @@ struct Figures {
   std::string longest;
   int longest_lines = 0;
   int head_comments = 0;  // files whose first line is a comment
-  int core_lines = 0;     // of code, without comments and blanks
+  int core_lines = 0;     // excluding comments and blank lines
   int core_asserts = 0;
 };
 Figures figures_of(std::span<const Source> sources);

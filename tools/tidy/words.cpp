@@ -1,4 +1,4 @@
-// Words that a folder must not use: the table, and the search.
+// Finds identifiers that are banned in a folder.
 #include <algorithm>
 #include <array>
 #include <cstdint>
@@ -8,7 +8,7 @@
 namespace snowflk::tidy {
 namespace {
 
-// On which side the word must not continue: `left` finds "mutex" in "mutexes", not in "xmutex".
+// Where a match needs a word boundary: `left` finds "mutex" in "mutexes", not in "xmutex".
 enum class Edges : std::uint8_t { both, left, right, none };
 
 struct Word {
@@ -17,17 +17,17 @@ struct Word {
   std::string_view instead;
 };
 
-constexpr std::string_view kDraw = "draw from base/prng.hpp: the same on every library";
+constexpr std::string_view kDraw = "use base/prng.hpp, which is portable and deterministic";
 constexpr std::string_view kOrder =
     "its order differs between libraries: use a sorted vector, or the keydir";
-constexpr std::string_view kTime = "time comes in as an argument (Instant)";
-constexpr std::string_view kThread = "there is one thread here";
+constexpr std::string_view kTime = "pass the time as an argument (Instant)";
+constexpr std::string_view kThread = "this code must be single-threaded";
 constexpr std::string_view kExact = "floats round differently: use Ratio, or integer nanoseconds";
-constexpr std::string_view kEffect = "core calls nothing outside: put it into Effects";
+constexpr std::string_view kEffect = "core must not call out: return the request in Effects";
 constexpr std::string_view kText = "core prints nothing: emit an event (trace)";
 constexpr std::string_view kMemory = "use a container, and reserve its memory";
 
-// Same seed, same bytes.
+// Banned so that a seed produces the same run on every platform.
 constexpr std::array kCoreAndSim{
     Word{"unordered_", Edges::left, kOrder},
     Word{"_distribution", Edges::none, kDraw},
@@ -35,7 +35,7 @@ constexpr std::array kCoreAndSim{
     Word{"random_device", Edges::both, kDraw},
     Word{"mt19937", Edges::left, kDraw},
     Word{"rand(", Edges::left, kDraw},
-    Word{"std::hash", Edges::both, "base/hash.hpp: the same on every library"},
+    Word{"std::hash", Edges::both, "use base/hash.hpp, which is the same on every platform"},
     Word{"std::chrono", Edges::both, kTime},
     Word{"::time(", Edges::none, kTime},
     Word{"clock_gettime", Edges::both, kTime},
@@ -48,9 +48,9 @@ constexpr std::array kCoreAndSim{
     Word{"float", Edges::both, kExact},
     Word{"double", Edges::both, kExact},
     Word{"<unistd.h>", Edges::none, "system calls belong in sim/host or real"},
-    Word{"getenv", Edges::both, "settings come in as arguments"},
-    Word{"__DATE__", Edges::both, "two builds of one source must be equal"},
-    Word{"__TIME__", Edges::both, "two builds of one source must be equal"},
+    Word{"getenv", Edges::both, "pass settings as arguments"},
+    Word{"__DATE__", Edges::both, "builds must be reproducible"},
+    Word{"__TIME__", Edges::both, "builds must be reproducible"},
     Word{"assert(", Edges::left, "use SNOWFLK_ASSERT, which stays on in release builds"},
 };
 constexpr std::array kCore{
@@ -63,23 +63,23 @@ constexpr std::array kCore{
     Word{"new ", Edges::left, kMemory},
     Word{"malloc", Edges::right, kMemory},
     Word{"default:", Edges::left, "name every case, so that a new one breaks the build"},
-    Word{"throw", Edges::both, "std::expected at a gate, SNOWFLK_ASSERT behind it"},
+    Word{"throw", Edges::both, "use std::expected for bad input, SNOWFLK_ASSERT for bugs"},
 };
-// A state machine is called through an interface (docs/adr/0013), and so are the types of users.
+// Only state machines, including user types, may use virtual calls (docs/adr/0013).
 constexpr std::array kCoreWithoutMachines{Word{"virtual", Edges::both, kEffect}};
 constexpr std::array<std::string_view, 3> kMachines{"core/machine/", "core/kv/", "core/typed/"};
-// These are searched for in comments too, and in every kind of file. They are written in two parts,
-// so that this table is no finding.
+// Banned in every kind of file, including comments. The literals are split so that this table does
+// not match itself.
 constexpr std::array kAnywhere{
     Word{"TO"
          "DO",
          Edges::both, "do it, or write down what is missing where users read it"},
     Word{"FIX"
          "ME",
-         Edges::both, "mend it before it lands"},
+         Edges::both, "fix it before merging"},
     Word{"X"
          "XX",
-         Edges::both, "say what is wrong in a sentence, or mend it"},
+         Edges::both, "describe the problem, or fix it"},
 };
 
 bool stands_in(std::string_view line, const Word& word) {
@@ -108,7 +108,7 @@ void search(const Source& source, std::string_view text, std::span<const Word> w
   }
 }
 
-/// Code in the first column is at file scope, because the layout does not indent namespaces.
+/// Code in the first column is at file scope, because namespaces are not indented.
 void search_file_scope(const Source& source, std::string_view code,
                        std::vector<Finding>& findings) {
   int number = 0;
@@ -116,7 +116,7 @@ void search_file_scope(const Source& source, std::string_view code,
     ++number;
     if (!line.starts_with("using namespace")) continue;
     findings.push_back(
-        {source.path, number, "\"using namespace\" for a whole file: name what is used"});
+        {source.path, number, "\"using namespace\" at file scope: use using-declarations"});
   }
 }
 
@@ -127,7 +127,7 @@ std::vector<Finding> check_words(const Source& source) {
   search(source, source.text, kAnywhere, findings);
   if (!source.path.ends_with(".cpp") && !source.path.ends_with(".hpp")) return findings;
   const std::string code = code_of(source.text);
-  // What users include is compiled into their programs, by their rules.
+  // Public headers are compiled into user programs, so the core's bans do not apply.
   const bool core = source.path.starts_with("core/") && !source.path.starts_with("core/public/");
   const auto holds = [&](std::string_view folder) { return source.path.starts_with(folder); };
   search_file_scope(source, code, findings);

@@ -1,11 +1,10 @@
 --------------------------- MODULE snowflk_trace ---------------------------
 \* Checks a trace of `snowflk sim run --tla` against raft.tla, one line after the other.
 \*
-\* Each line names an action of one server. This module takes that action of raft.tla, and compares
-\* the server's variables with those of the line. Where docs/test/TRACES.md lists a difference
-\* of the two, the module takes a few actions for one line, or adds what raft.tla does not have:
-\* servers that forget what was not yet on disk, leaders that step down, and messages that leave
-\* late.
+\* Each trace line names an action of one server. This module takes that action of raft.tla and
+\* compares the server's variables with the line's. Where the implementation differs from the
+\* specification (docs/test/TRACES.md), it takes several actions for one line, or adds what raft.tla
+\* lacks: loss of unsynced state, leaders that step down, and delayed sends.
 \*
 \* `snowflk sim tlc` writes the module snowflk_lines, which defines Servers and Lines. It also reads
 \* what Report prints. If several arms of a CASE hold, TLC takes the first.
@@ -15,14 +14,14 @@ EXTENDS Integers, raft, snowflk_lines
 VARIABLES
     at,     \* the number of the line that comes next
     part,   \* how many steps of that line are done
-    known   \* what each server may say, and must not forget
+    known   \* per server: what it may send, and what must be durable
 
-\* States differ if the positions do. So TLC need not look at the logs.
+\* The trace position identifies a state, so TLC need not fingerprint the logs.
 Position == <<at, part>>
 
 ----
-\* Reports. Each ends the check, because its step is not taken. In the trace, a header comes before
-\* the line Lines[1].
+\* Error reports. Each disables the step, which ends the check. Line numbers are offset by one for
+\* the trace's header.
 
 Report(name, sentence) ==
     /\ PrintT("snowflk: " \o ToString(at + 1) \o " " \o name \o " " \o sentence)
@@ -33,16 +32,16 @@ EntryText(term) == IF term = -1 THEN "no entry" ELSE "an entry of term " \o ToSt
 
 Of(i, name) == "server " \o ToString(i) \o "'s " \o name
 
-\* The line gives a variable another value than raft.tla does.
+\* The trace and raft.tla disagree on a variable's value.
 Differs(i, name, given, wanted) ==
     Report(name, Of(i, name) \o " is " \o given \o ", but the specification gives " \o wanted)
 
-\* This variable allows no such action.
+\* The action is not enabled, because of this variable.
 Barred(i, l, name, value) ==
     Report(name, Of(i, name) \o " is " \o Text(name, value)
                      \o ", so the specification has no " \o l.action)
 
-\* The server sends what it may not say.
+\* The server sent a message that the specification does not allow.
 Untrue(i, name, given, wanted) ==
     Report(name, "server " \o ToString(i) \o " sends " \o name \o " " \o ToString(given)
                      \o ", but the specification allows " \o ToString(wanted))
@@ -72,27 +71,27 @@ Held(xlog, prev, terms) ==
     IN IF missing = {} THEN Len(terms) ELSE Min(missing) - 1
 
 ----
-\* What a server knows. A message may leave late, but must have been true when it was made. What a
-\* server has told anybody must survive its next restart.
+\* Per-server history. A message may be sent late, but must have been valid when it was created. Any
+\* state that a server has revealed in a message must survive a restart.
 
 Nothing == [k \in {} |-> 0]
 
 NewKnown == [started  |-> FALSE,
-             asked    |-> Nothing,  \* term -> the request for votes that it made
+             asked    |-> Nothing,  \* term -> its RequestVote message
              votes    |-> Nothing,  \* term -> for whom it voted
              matches  |-> Nothing,  \* term -> up to where its log equals the leader's
              led      |-> Nothing,  \* term -> its log and commitIndex when that leadership ended
              commit   |-> 0,        \* the highest commitIndex before its last start
              earlier  |-> {},       \* logs before truncations that need not be on disk yet
-             toldTerm |-> 0,        \* the highest term that it told
-             toldVote |-> 0,        \* the highest term in which it told its vote
+             toldTerm |-> 0,        \* the highest term in a message that it sent
+             toldVote |-> 0,        \* the highest term in which it sent its vote
              toldLog  |-> 0]        \* the last entry that it acknowledged, or counted as its own
 
 Put(function, key, value) == (key :> value) @@ function
 Get(function, key, other) == IF key \in DOMAIN function THEN function[key] ELSE other
 
-\* If an entry was removed at the end, because the one at `from` has another term: the old log can
-\* come back until the new one is on disk.
+\* Records a truncation caused by a conflict at `from`. A crash can bring the old log back until the
+\* new one is durable.
 Truncated(i, k, from) ==
     IF Len(log'[i]) >= Len(log[i]) THEN k
     ELSE [k EXCEPT !.toldLog = Min({@, from - 1}),
@@ -104,7 +103,7 @@ Truncated(i, k, from) ==
 Stored(k, match) == [k EXCEPT !.toldLog = Max({@, match}),
                               !.earlier = {old \in @ : old.from > match}]
 
-\* `k` and what every action can add to it: a vote, and the end of a leadership.
+\* Updates history `k` with what any action can cause: a new vote, or loss of leadership.
 Learned(i, k) ==
     LET same  == <<votedFor'[i], currentTerm'[i]>> = <<votedFor[i], currentTerm[i]>>
         voted == IF votedFor'[i] = Nil \/ same THEN k
@@ -115,7 +114,7 @@ Learned(i, k) ==
        ELSE voted
 
 ----
-\* The end of a line.
+\* Completing a trace line.
 
 Same(i, name, given, wanted) == IF given = wanted THEN TRUE
                                 ELSE Differs(i, name, Text(name, given), Text(name, wanted))
@@ -126,7 +125,7 @@ SameLog(i, given, wanted) ==
          IN Differs(i, "log[" \o ToString(k) \o "]",
                     EntryText(TermAt(given, k)), EntryText(TermAt(wanted, k)))
 
-\* The variables after the line are those that it gives.
+\* Checks that the server's new state matches the trace line, and advances to the next line.
 Ends(i, l, given) ==
     /\ Same(i, "currentTerm", l.currentTerm, currentTerm'[i])
     /\ Same(i, "votedFor", l.votedFor, votedFor'[i])
@@ -141,7 +140,7 @@ Ends(i, l, given) ==
     /\ at' = at + 1
     /\ part' = 0
 
-\* An action of raft.tla is the whole line, or its last part. The server then knows `k`.
+\* Completes the trace line after its last action, and sets the server's history to `k`.
 DoneKnowing(i, l, k) ==
     /\ UNCHANGED allLogs
     /\ Ends(i, l, LogAfter(l, log[i]))
@@ -149,7 +148,7 @@ DoneKnowing(i, l, k) ==
 
 Done(i, l) == DoneKnowing(i, l, known[i])
 
-\* It is one of several parts.
+\* More actions follow for the same trace line.
 Continues == UNCHANGED <<allLogs, at>> /\ part' = part + 1
 
 GoesOn(i) ==
@@ -198,9 +197,9 @@ TakeClientRequest(i, l) ==
     IF state[i] /= Leader THEN Barred(i, l, "state", state[i])
     ELSE ClientRequest(i, "entry") /\ Done(i, l)
 
-\* raft.tla handles a message with one entry at most. So this takes a message for each entry that
-\* the log does not have yet, and an empty one at last. A server without room takes only the first
-\* entries: those that are in its log after the line.
+\* raft.tla handles at most one entry per message, so this simulates one message per missing entry
+\* and a final empty one. A server that is short of space accepts only a prefix: the entries in its
+\* log after this line.
 TakeAppendEntriesRequest(i, l) ==
     LET m       == l.message
         logOk   == TermAt(log[i], m.mprevLogIndex) = m.mprevLogTerm
@@ -212,7 +211,7 @@ TakeAppendEntriesRequest(i, l) ==
                       !.mprevLogTerm  = IF n = 0 THEN @ ELSE m.mentries[n],
                       !.mentries      = Entries(terms),
                       !.mcommitIndex  = commit]
-        \* Figure 2 bounds the leader's commitIndex by the entries of the message. It never falls.
+        \* Figure 2 caps commitIndex at the message's last entry. It never decreases.
         commit  == Max({commitIndex[i], Min({m.mcommitIndex, last(taken)})})
     IN CASE m.mterm /= currentTerm[i] -> Barred(i, l, "currentTerm", currentTerm[i])
          [] state[i] = Leader -> Barred(i, l, "state", state[i])
@@ -230,13 +229,13 @@ TakeAppendEntriesRequest(i, l) ==
 
 TakeAppendEntriesResponse(i, l) ==
     LET m == l.message
-        \* It never falls.
+        \* matchIndex never decreases.
         best == [m EXCEPT !.mmatchIndex = Max({@, matchIndex[i][l.from]})]
     IN IF m.mterm /= currentTerm[i] THEN Barred(i, l, "currentTerm", currentTerm[i])
        ELSE HandleAppendEntriesResponse(i, l.from, best) /\ Done(i, l)
 
-\* raft.tla takes the highest index that a majority has, a server any index up to that one. If the
-\* majority needs the leader, the entry is on its disk.
+\* raft.tla commits the highest index that a majority has; a server may commit any index up to that.
+\* If the majority includes the leader, the entry must be durable there.
 TakeAdvanceCommitIndex(i, l) ==
     LET index  == l.commitIndex
         others == {j \in Server \ {i} : matchIndex[i][j] >= index}
@@ -276,13 +275,13 @@ TakeInit(i, l) ==
             /\ Ends(i, l, LogAfter(l, <<>>))
             /\ known' = [known EXCEPT ![i] = k]
 
-\* The server restarts as in raft.tla, which keeps all but commitIndex. But what was not yet on its
-\* disk is lost, and the commitIndex that was on it is back.
+\* A restart in raft.tla keeps the term, vote and log, and resets commitIndex. Here, unsynced state
+\* is lost too, and the persisted commitIndex is restored.
 TakeRestart(i, l) ==
     LET k       == known[i]
         found   == LogAfter(l, log[i])
         voted   == Get(k.votes, l.currentTerm, Nil)
-        \* A vote that the server cannot prove is its own.
+        \* A server that cannot recover its vote assumes that it voted for itself.
         mayVote == {i, voted} \cup (IF k.toldVote = l.currentTerm THEN {} ELSE {Nil})
         hadLog  == \/ IsPrefix(found, log[i])
                    \/ \E old \in k.earlier : IsPrefix(found, old.log)
@@ -324,7 +323,7 @@ TakeStepDown(i, l) ==
 ----
 \* Sent messages
 
-\* What the server has told with a message of this term.
+\* Records that the server sent a message in this term.
 Told(k, term) == [k EXCEPT !.toldTerm = Max({@, term}),
                            !.earlier  = {old \in @ : old.during >= term}]
 
@@ -334,8 +333,8 @@ ToldLog(k, term, match, i) ==
     IF term /= currentTerm[i] THEN Told(k, term)
     ELSE Stored(Told(k, term), Min({match, Len(log[i])}))
 
-\* The message leaves. raft.tla keeps all messages, and a history of elections. This module does not
-\* need them, so it clears them here.
+\* Accepts a sent message. Also clears raft.tla's message bag and election history, which this
+\* module does not need.
 Leaves(i, k) ==
     /\ known' = [known EXCEPT ![i] = k]
     /\ at' = at + 1
@@ -359,7 +358,7 @@ SendRequestVoteResponse(i, m, k) ==
              Untrue(i, "mvoteGranted", TRUE, FALSE)
       [] OTHER -> Leaves(i, IF m.mvoteGranted THEN ToldVote(k, m.mterm) ELSE Told(k, m.mterm))
 
-\* The log decides whether the message is right; there is no nextIndex. It can hold many entries.
+\* Checks the message against the log, ignoring nextIndex. It may carry several entries.
 SendAppendEntriesRequest(i, m, k) ==
     LET leads == state[i] = Leader /\ m.mterm = currentTerm[i]
         then  == IF leads THEN [log |-> log[i], commit |-> commitIndex[i]] ELSE k.led[m.mterm]
