@@ -14,7 +14,7 @@ const IMAGES = new URL('../../docs/images/', import.meta.url);
 const SIZE = { width: 1060, height: 640 };
 const [FRAME, READING] = [90, 2200]; // milliseconds
 const BYTES_MAX = 500_000; // Both together stay under 1 MB.
-const CLEAR = 255; // the colour of a pixel that stays as it was
+const CLEAR = 255; // the transparent palette index, for unchanged pixels
 
 async function perform(page) {
   const hand = new Hand(page);
@@ -36,7 +36,7 @@ async function perform(page) {
   await hand.send('SET x 2');
   await playUntil('#note:has-text("has won")');
   await shoot(READING);
-  await hand.press('Join all links');
+  await hand.press('Heal all links');
   await playUntil('#answer:has-text("failed")');
   await shoot(READING);
   await page.click(`.node[data-node="${leader}"] .body`);

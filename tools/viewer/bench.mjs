@@ -1,5 +1,5 @@
-// How quickly the page opens and draws a run of 10^5 and one of 10^6 events, in Chromium. The
-// stage plays at 64 times its speed, and the lanes are dragged.
+// Measures load and frame times in Chromium for runs of 10^5 and 10^6 events. The stage view plays
+// at 64x speed, and the lanes view is dragged.
 //
 // usage: SNOWFLK=path/to/snowflk node bench.mjs
 import { execFileSync } from 'node:child_process';
@@ -68,7 +68,7 @@ async function measure(seconds, operations) {
   );
 }
 
-/** How long the frames take that the page draws during `act`, with their layout. */
+/** Median and worst frame time during `act`, including layout. */
 async function framesOf(page, act) {
   await page.evaluate(() => window.snowflk.frames.splice(0));
   await act();

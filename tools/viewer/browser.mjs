@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { chromium } from 'playwright-core';
 
-/** CHROMIUM names the browser; else it is looked for in PATH. Nothing: there is none. */
+/** $CHROMIUM, or else the first browser found in PATH. Undefined if there is none. */
 export const browserPath =
   process.env.CHROMIUM ??
   ['chromium', 'chromium-browser', 'google-chrome']

@@ -1,9 +1,9 @@
-// Writes a page as one file, with its script and style in it.
+// Builds the viewer as a single HTML file with inline script and styles.
 //
 // usage: node build.mjs [OUTPUT]            the page of a run [page.html]
 //        node build.mjs OUTPUT WASM BUILD   the playground, with this simulator of this build
 //
-// The program contains page.html (tools/CMakeLists.txt), so a machine without node can build it.
+// page.html is checked in and embedded in snowflk, so building snowflk does not need node.
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { deflateSync } from 'node:zlib';
 import { bundle, source } from './bundle.mjs';
@@ -12,7 +12,7 @@ const PLAYGROUND_BYTES_MAX = 3_000_000;
 
 const [output = source('../page.html'), wasm, build] = process.argv.slice(2);
 const read = (name) => readFileSync(source(name), 'utf8');
-// Either of these would change where a browser takes the script to end.
+// Escape the sequences that affect where the HTML parser ends a <script>.
 const script = (entry) =>
   bundle(entry, 'iife').replaceAll('</script', '<\\/script').replaceAll('<!--', '\\x3c!--');
 

@@ -1,4 +1,4 @@
-// Compiles a source of the page, with all that it imports, to one script.
+// Bundles a TypeScript entry point and its imports into one script.
 import { fileURLToPath } from 'node:url';
 import { buildSync } from 'esbuild';
 

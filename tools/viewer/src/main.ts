@@ -1,4 +1,5 @@
-// Reads the run that is in this file, and shows it. Without one, a file can be opened.
+// Entry point of the HTML report. Shows the embedded run or history, or a live cluster when served
+// by `snowflk demo`. The report is one self-contained file, so it works offline.
 import { complain, onFile, showRun, takeText } from './app/start.ts';
 import type { Viewer } from './app/viewer.ts';
 import { historyOf } from './history/data.ts';
@@ -6,13 +7,13 @@ import { showHistory } from './history/view.ts';
 import { startLive } from './live/live.ts';
 import { Unreadable, unpack, type Run } from './model/run.ts';
 
-/** The run in another page of this kind. */
+/** Extracts the run from another HTML report. */
 async function readPage(file: File): Promise<Run> {
   const text = await file.text();
   const packed = /<script type="text\/plain" id="run">([^<]*)<\/script>/.exec(text)?.[1];
   if (!packed?.trim()) {
     throw new Unreadable(
-      `${file.name} is no page of a run. Write one with: snowflk sim run FILE --page run.html`,
+      `${file.name} is not a run report. Write one with: snowflk sim run FILE --page run.html`,
     );
   }
   return unpack(packed);
@@ -33,10 +34,10 @@ async function take(file: File): Promise<void> {
   }
 }
 
-/** `second`: another run in this page, to which the reader can change, and back. */
+/** `second` is another embedded run that the user can switch to. */
 function show(run: Run, second?: Run): Viewer {
   const changeTo = (next: Run) => {
-    history.replaceState(null, '', '#'); // It leads to an event of the other run.
+    history.replaceState(null, '', '#'); // The fragment refers to the previous run.
     show(next, run);
   };
   viewer = showRun(run, viewer, second && (() => changeTo(second)));

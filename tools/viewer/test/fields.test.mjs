@@ -1,4 +1,4 @@
-// What the stage shows besides roles and logs, and what a click adds.
+// Tests the stage's badges, keys and detail popovers.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,7 +13,7 @@ async function pageOf(t, ...run) {
   return page;
 }
 
-/** For each step: its event, and the texts of what `selector` finds, each after its node. */
+/** For each step, returns its event and the texts matching `selector`, prefixed by their node. */
 const textsOf = (page, selector) =>
   page.evaluate((wanted) => {
     const viewer = window.snowflk;
@@ -42,7 +42,7 @@ const scripted = (more, ...script) =>
     script: [{ run: '200ms' }, { campaign: 1 }, { until: 'leader' }, ...script],
   });
 
-test('tallies and progress are those in the state of random worlds', { skip }, async (t) => {
+test('vote tallies and progress match the simulator state', { skip }, async (t) => {
   const file = scenario({
     story: 'Faults.',
     nodes: 5,
@@ -79,7 +79,7 @@ test('tallies and progress are those in the state of random worlds', { skip }, a
   assert(compared > 80, `only ${compared} were compared`);
 });
 
-test('a key, its deadline, a lease and a transfer show while they last', { skip }, async (t) => {
+test('a key, its expiry, a lease and a transfer show while they last', { skip }, async (t) => {
   const page = await pageOf(
     t,
     scripted(
@@ -99,7 +99,7 @@ test('a key, its deadline, a lease and a transfer show while they last', { skip 
   );
   assert.match(
     (await storyOf(page, '.badge')).join('|'),
-    /1 of 3 pre-votes.*1 of 3 votes.*n1 lease until 0\.\d{3} s.*n1 hands over to n2$/,
+    /1 of 3 pre-votes.*1 of 3 votes.*n1 lease until 0\.\d{3} s.*n1 transfer to n2$/,
   );
 
   await page.click('.log-row[data-node="1"] [data-index="2"]');
@@ -109,7 +109,7 @@ test('a key, its deadline, a lease and a transfer show while they last', { skip 
   );
   await page.keyboard.press('Escape');
   await page.click('.node[data-node="1"] .body');
-  assert.match(await page.innerText('#menu'), /voters\s+n1 n2 n3.*hands over to\s+n2/s);
+  assert.match(await page.innerText('#menu'), /voters\s+n1 n2 n3.*transfer to\s+n2/s);
   await axe(page);
 });
 
@@ -133,14 +133,14 @@ test('the old and the new voters are named', { skip }, async (t) => {
 });
 
 test(
-  'at a failure, messages are still under way, and notes keep their letters',
+  'at a failure, messages are still in flight, and notes keep non-ASCII text',
   { skip },
   async (t) => {
     const page = await pageOf(t, scripted({}, { note: 'Anführer (§5.2)', expect: { leader: 2 } }));
     await page.locator('#ring g.entries').first().waitFor();
     assert.equal(await page.locator('#ring .lost').count(), 0);
     for (const key of ['m', 'Tab', 'Enter']) await page.keyboard.press(key);
-    assert.match(await page.innerText('#menu'), /says\s+.*term 1.*under way/s);
+    assert.match(await page.innerText('#menu'), /content\s+.*term 1.*in flight/s);
     // The second key comes before the next frame, while the closed menu still has the focus.
     await Promise.all(['Escape', '['].map((key) => page.keyboard.press(key)));
     assert.equal(await page.innerText('#note'), 'Anführer (§5.2)');
@@ -148,7 +148,7 @@ test(
 );
 
 test(
-  "a store's page shows labels, fields, and the operations that no order explains",
+  "a store's page shows labels, fields, and the non-linearizable operations",
   { skip },
   async (t) => {
     snowflk('sim', 'new', '--kind', 'store', '--solved', 'python', 'stores');

@@ -1,4 +1,4 @@
-// The index that `sim gallery` writes, and the way from one of its pages to the next.
+// Tests the index that `sim gallery` writes, and navigation between lessons.
 import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -28,10 +28,10 @@ const course = [
 ];
 if (!skip) snowflk('sim', 'gallery', 'gallery');
 
-// A gallery has the playground if the program has it.
+// The gallery includes the playground only if it was built.
 const playground = !skip && snowflk('sim', 'play') ? ['playground.html'] : [];
 
-/** The JSON object that the run in a page begins with. */
+/** The JSON header of the run embedded in a report. */
 function headOf(file) {
   const html = readFileSync(join(folder, 'gallery', file), 'utf8');
   const run = inflateSync(Buffer.from(/>\s*(eJ[\w+/=]{200,})\s*</.exec(html)[1], 'base64'));
@@ -105,7 +105,7 @@ test('the index is accessible and fits a phone, in light and dark', { skip }, as
   }
 });
 
-test('stories and file names stay text, and no page replaces another', { skip }, async () => {
+test('stories and file names are escaped, and no page replaces another', { skip }, async () => {
   const story = '<img src="x.png"> & </p><script>alert(1)</script>';
   const files = ['index.json', 'javascript:<b>#%20?.json', 'a/x/same.json', 'b/x/same.json'];
   for (const path of ['a/x', 'b/x']) mkdirSync(join(folder, path), { recursive: true });

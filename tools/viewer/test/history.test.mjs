@@ -33,11 +33,14 @@ const STALE = [
   done(0, '2', 'GET', 'x'),
 ];
 
-test('the page opens on the operation that fits no order', { skip }, async () => {
+test('the page opens on the non-linearizable operation', { skip }, async () => {
   const page = await check(STALE);
   assert.equal(await text(page, '.badge'), 'Not linearizable');
   assert.equal(await text(page, '.finding h2'), 'GET x: expected 2, got 1');
-  assert.match(await text(page, '.finding p'), /process 2 is the first that fits no order\./);
+  assert.match(
+    await text(page, '.finding p'),
+    /process 2 is the first that fits no linearization\./,
+  );
   assert.equal(await text(page, 'td.step'), '1|2|3|||4|✕|');
   assert.equal(await text(page, 'td.value'), '1|1|2|failed|unknown|2|expected 2, got 1|');
   assert.equal(await text(page, 'tr.culprit[aria-current] .call'), 'GET x → 1');
@@ -61,11 +64,14 @@ test('keys and the chooser lead to other operations and keys', { skip }, async (
     return text(page, '[aria-current] .call');
   };
   assert.equal(await press('ArrowUp'), 'GET x → 2');
-  assert.match(await text(page, '.detail'), /^Process 0: GET x → 2, from .* number 4 of the order/);
+  assert.match(
+    await text(page, '.detail'),
+    /^Process 0: GET x → 2, from .* number 4 in the linearization/,
+  );
   assert.equal(await press('Home'), 'SET x 1 → OK');
   assert.equal(await press('v'), 'GET x → 1');
   assert.equal(await press(']'), 'SET a 9 → OK');
-  assert.equal(await text(page, '.finding h2'), 'One order explains every answer');
+  assert.equal(await text(page, '.finding h2'), 'A linearization exists');
   await page.selectOption('select', { label: 'x: not linearizable' });
   await page.getByText('SET x 7').click();
   assert.match(await text(page, '.detail'), /It failed, so it had no effect/);
@@ -99,7 +105,7 @@ test('passing and undecided histories, and those of Jepsen, have a page', { skip
 });
 
 test(
-  'HTML stays text, no label is cut off or covered, and axe finds nothing',
+  'HTML is escaped, no label is cut off or covered, and axe finds nothing',
   { skip },
   async () => {
     const [key, value] = ['</script><b>k</b>', '<img/src/onerror=alert(1)>'];
@@ -134,7 +140,7 @@ test(
   },
 );
 
-test('of a long history the page has a window, and the write from long ago', { skip }, async () => {
+test('a long history is truncated, but keeps the old write that it cites', { skip }, async () => {
   const writes = Array.from({ length: 30_000 }, (_, at) => done(at % 5, OK, 'SET', 'x', at));
   const others = Array.from({ length: 1200 }, (_, at) => done(0, OK, 'SET', `k${at}`, 1));
   const page = await check([others, writes, done(9, '3', 'GET', 'x')]);

@@ -1,4 +1,4 @@
-// `snowflk demo` as a speaker uses it: real nodes, the terminal, and the live page in a browser.
+// End-to-end tests of `snowflk demo`: real nodes, the terminal, and the live view in a browser.
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -9,17 +9,17 @@ import { axe, browser, folder, open, program, ready, skip } from './support.mjs'
 
 const PATIENCE = 40_000; // milliseconds
 
-/** The first result of `look` that is true. */
+/** Polls `look` until it returns a truthy value. */
 async function until(what, look) {
   for (const end = Date.now() + PATIENCE; Date.now() < end;) {
     const found = await look();
     if (found) return found;
     await new Promise((go) => setTimeout(go, 25));
   }
-  assert.fail(`waited in vain for ${typeof what === 'function' ? what() : what}`);
+  assert.fail(`timed out waiting for ${typeof what === 'function' ? what() : what}`);
 }
 
-/** Starts a demo, which ends with the test `t` at the latest. */
+/** Starts a demo, which is stopped when test `t` finishes. */
 async function demoFor(t, ...options) {
   const stdio = ['pipe', 'pipe', 'inherit'];
   const child = spawn(program, ['demo', '--json', ...options], { cwd: folder, stdio });
@@ -27,7 +27,7 @@ async function demoFor(t, ...options) {
   const lines = [];
   createInterface(child.stdout).on('line', (line) => lines.push(JSON.parse(line)));
   const demo = {
-    /** Takes the first line of this event. */
+    /** Waits for the first output line with this event, and consumes it. */
     async says(event) {
       const place = () => lines.findIndex((line) => line.event === event);
       await until(
@@ -104,7 +104,7 @@ test('on the live page: write, kill the leader, read, add a member', { skip }, a
   await until('writes', async () => Number(await page.locator('#rate').innerText()) > 2);
   const first = await demo.leader();
   const other = (first % 3) + 1;
-  // The banner's count is real: a write of the load that is gone counts as lost.
+  // Overwrite the load's keys, to check that the banner really counts lost writes.
   for (const key of ['load:1', 'load:2']) await demo.set(other, key, 'another');
   await nodeOn(page, first).click();
   const kill = await page.getByRole('button', { name: 'Kill' }).elementHandle();
@@ -206,7 +206,7 @@ test('two demos run at once, and each guards every request', { skip }, async (t)
   assert.equal(chosen.nodes[0].port, wanted);
 });
 
-test('typed commands hand over, damage a log, and change the members', { skip }, async (t) => {
+test('commands transfer leadership, corrupt a log and change membership', { skip }, async (t) => {
   const options = ['--dir', 'kept', '--keep'];
   const demo = await demoFor(t, ...options);
   const next = ((await demo.leader()) % 3) + 1;

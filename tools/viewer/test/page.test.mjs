@@ -1,4 +1,4 @@
-// Opens pages that the program writes in a real browser, and tries the lanes and the keys.
+// Tests the lanes view and the keyboard shortcuts of generated reports in a real browser.
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -139,7 +139,7 @@ test('a link comes back to the same moment', { skip }, async () => {
   await page.context().close();
 });
 
-test('files that are cut off or foreign get a sentence', { skip }, async () => {
+test('truncated or invalid files show an error message', { skip }, async () => {
   const whole = readFileSync(join(folder, 'run.html'), 'utf8');
   const begin = whole.indexOf('id="run">') + 9;
   const end = whole.indexOf('</script>', begin);
@@ -157,7 +157,7 @@ test('files that are cut off or foreign get a sentence', { skip }, async () => {
   }
 });
 
-test('the text of users stays text', { skip }, async () => {
+test('user text is not interpreted as HTML', { skip }, async () => {
   const odd = '<img src=x onerror=alert(1)><script>alert(2)</script>\u202e\u2066 "&amp;';
   const file = scenario({
     story: odd,
@@ -201,7 +201,7 @@ test('another run is compared, up to the first difference', { skip }, async () =
 });
 
 test(
-  'a shrunk run is beside the whole one, and says which steps are needed',
+  'a shrunk run comes with the original, and says which steps are needed',
   { skip },
   async () => {
     const file = scenario({
@@ -229,7 +229,7 @@ test(
   },
 );
 
-test('what a program prints stands at its step, as lines of text', { skip }, async () => {
+test('program output is shown at its step, as plain text', { skip }, async () => {
   const node = `echo '{"protocol":1,"messages":["a"]}'; read l; printf '<b>größer\\nzwei' >&2`;
   snowflk('sim', 'run', scenario({ story: 'It ends.' }), '--node', node, '--page', 'node.html');
   const page = await load('node.html');

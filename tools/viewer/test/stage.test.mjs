@@ -1,4 +1,4 @@
-// The stage: what it shows is true, all of it can be read, and its controls work.
+// Tests the stage view's accuracy, legibility and controls.
 import assert from 'node:assert/strict';
 import { copyFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -134,7 +134,7 @@ function compare(shown, real, where) {
   return indexes.length;
 }
 
-/** No message that is under way shows as lost. Returns how many of them show. */
+/** Checks that no in-flight message is drawn as lost. Returns how many are drawn. */
 function compareFlights(shown, real, where) {
   const keyOf = ({ name, from, to, sent }) => `${name} n${from} -> n${to} ${sent}`;
   const underWay = new Set(real.map(({ what, cause }) => `${what} ${cause}`));
@@ -157,7 +157,7 @@ function eventsToCompare(count) {
     if (/is up:|snapshot|removes its/.test(run.textOf(event))) rare.push(event);
   }
   events.push(...rare.filter((_, at) => at % Math.ceil(rare.length / count) === 0));
-  // The caption of the healing shows the links that are joined after its event.
+  // Skip the event at which faults stop: its caption already shows the links as healed.
   return events.map((event) => (event === run.head.healing.event ? event + 1 : event));
 }
 
@@ -201,7 +201,7 @@ test('the stage shows the state that `sim replay --at` prints', { skip }, async 
 });
 
 test(
-  'a failure opens on the broken rule, with its nodes and its entry marked',
+  'a failure opens on the violation, with its nodes and its entry marked',
   { skip },
   async () => {
     const file = scenario({
@@ -221,7 +221,7 @@ test(
     const result = JSON.parse(snowflk('sim', 'run', file, '--json', '--page', 'failed.html'));
     const page = await stage('failed.html');
     const rule = await page.locator('#label').textContent();
-    assert.equal(rule, `Broken rule: ${result.property.replaceAll('_', ' ')}`);
+    assert.equal(rule, `Violation: ${result.property.replaceAll('_', ' ')}`);
     assert.equal(await note(page), result.sentence.replace(/\bnode (\d)/g, 'n$1'));
     const [, node] = /node (\d)/.exec(result.sentence);
     const [, index] = /entry (\d+)/.exec(result.sentence);
@@ -318,7 +318,7 @@ function findOverlap(most) {
   return [];
 }
 
-test('it fits a projector and a phone, and no label lies over another', { skip }, async () => {
+test('it fits a projector and a phone, and no labels overlap', { skip }, async () => {
   const busy = { story: 'Nine.', nodes: 9, duration: '1s', workload: { operations: 40 } };
   snowflk('sim', 'run', scenario(busy), '--page', 'nine.html');
   for (const viewport of [PROJECTOR, PHONE]) {

@@ -1,4 +1,4 @@
-// What the tests of the page share: the program, a folder for its files, and a real browser.
+// Shared fixtures: the snowflk binary, a temporary folder and a real browser.
 //
 // SNOWFLK names the program. Without it or a browser the tests are skipped, visibly.
 import assert from 'node:assert/strict';
@@ -28,7 +28,7 @@ export function snowflk(...args) {
   try {
     return execFileSync(program, args, { cwd: folder, encoding: 'utf8', maxBuffer: 1 << 28 });
   } catch (error) {
-    return error.stdout; // A run that fails is a page too.
+    return error.stdout; // A failing run still writes its report.
   }
 }
 export const scenario = (text) => {
@@ -49,7 +49,7 @@ export async function open(file, options = {}) {
   return page;
 }
 export const ready = (page) => page.waitForFunction(() => window.snowflk !== undefined);
-/** A key or a click shows only with the next frame. */
+/** Waits for the next frame, in which a key press or click takes effect. */
 export const drawn = (page) => page.evaluate(() => new Promise(requestAnimationFrame));
 
 /** Fails if axe finds a problem of accessibility on the page as it is now. */

@@ -1,11 +1,11 @@
-// The elements of the page: its head, the caption, both views, the transport bar and the help.
+// Builds the page skeleton: header, caption, both views, playback bar and help dialog.
 import { button, element } from '../base/dom.ts';
 import { lanesFrame } from '../lanes/lanes_view.ts';
 import type { Run } from '../model/run.ts';
 import { stageFrame } from '../stage/stage.ts';
 import { KEYS, keyNamed } from './keys.ts';
 
-/** Makes the button of a key. `attributes` are added to it. */
+/** Creates the button for a keyboard shortcut, with extra `attributes`. */
 type Buttons = (key: string, attributes?: Record<string, string>) => HTMLElement;
 
 function help(): HTMLElement {

@@ -1,12 +1,12 @@
-// The keys, and what the help says of them. A new key is a row here.
+// The table of keyboard shortcuts and their help texts.
 import { byId } from '../base/dom.ts';
 import { asLink } from '../base/packing.ts';
 import type { Viewer } from './viewer.ts';
 
 export interface Key {
-  press: string; // as KeyboardEvent has it, after "Shift+" and "Alt+"
+  press: string; // KeyboardEvent.key, optionally prefixed with "Shift+" or "Alt+"
   shown?: string;
-  button?: string; // its short name on the page
+  button?: string; // button label
   means: string;
   act: (viewer: Viewer) => void;
 }
@@ -34,13 +34,13 @@ export const KEYS: Key[] = [
   { press: '.', button: '+', means: 'play faster', act: (v) => v.changeSpeed(2) },
   { press: ',', button: '−', means: 'play slower', act: (v) => v.changeSpeed(0.5) },
   { press: ']', button: 'Note ›', means: 'next note', act: (v) => v.stepCaption(1) },
-  { press: '[', button: '‹ Note', means: 'note before', act: (v) => v.stepCaption(-1) },
+  { press: '[', button: '‹ Note', means: 'previous note', act: (v) => v.stepCaption(-1) },
   { press: 'PageDown', means: 'next note, and then the next lesson', act: (v) => v.present() },
-  { press: 'PageUp', means: 'note before', act: (v) => v.stepCaption(-1) },
+  { press: 'PageUp', means: 'previous note', act: (v) => v.stepCaption(-1) },
   {
     press: 'm',
     button: 'Messages',
-    means: 'list the messages that are under way',
+    means: 'list the messages in flight',
     act: (v) => v.stage.listMessages(),
   },
   {
@@ -49,8 +49,18 @@ export const KEYS: Key[] = [
     means: 'open this moment of a lesson in the playground',
     act: (v) => void takeOver(v),
   },
-  { press: 'S', button: 'Stage', means: 'show the stage', act: (v) => v.setView('stage') },
-  { press: 'L', button: 'Lanes', means: 'show the lanes', act: (v) => v.setView('lanes') },
+  {
+    press: 'S',
+    button: 'Stage',
+    means: 'show the cluster diagram',
+    act: (v) => v.setView('stage'),
+  },
+  {
+    press: 'L',
+    button: 'Lanes',
+    means: 'show the timeline, with one lane per node',
+    act: (v) => v.setView('lanes'),
+  },
   {
     press: 'r',
     button: 'Routine events',
@@ -59,7 +69,7 @@ export const KEYS: Key[] = [
   },
   { press: 'l', button: 'Go live', means: 'follow a real cluster again', act: (v) => v.follow() },
   { press: 'ArrowRight', shown: '→', button: '→', means: 'next event', act: (v) => v.step(1) },
-  { press: 'ArrowLeft', shown: '←', button: '←', means: 'event before', act: (v) => v.step(-1) },
+  { press: 'ArrowLeft', shown: '←', button: '←', means: 'previous event', act: (v) => v.step(-1) },
   {
     press: 'Shift+ArrowRight',
     shown: 'Shift →',
@@ -69,24 +79,24 @@ export const KEYS: Key[] = [
   {
     press: 'Shift+ArrowLeft',
     shown: 'Shift ←',
-    means: 'event of this node before',
+    means: 'previous event of this node',
     act: (v) => v.stepOnNode(-1),
   },
   {
     press: 'Alt+ArrowRight',
     shown: 'Alt →',
-    means: 'first event that it led to',
+    means: 'first event caused by this one',
     act: (v) => v.toEffect(),
   },
-  { press: 'Alt+ArrowLeft', shown: 'Alt ←', means: 'its cause', act: (v) => v.toCause() },
-  { press: 'j', means: 'ten events on', act: (v) => v.step(10) },
+  { press: 'Alt+ArrowLeft', shown: 'Alt ←', means: 'cause of this event', act: (v) => v.toCause() },
+  { press: 'j', means: 'ten events forward', act: (v) => v.step(10) },
   { press: 'k', means: 'ten events back', act: (v) => v.step(-10) },
   { press: 'Home', means: 'first event', act: (v) => v.select(1) },
   { press: 'End', means: 'last event', act: (v) => v.follow() },
   {
     press: 'v',
     button: 'verdict',
-    means: 'where a failed run breaks a rule',
+    means: 'go to the violation',
     act: (v) => v.go(() => v.cursor.toVerdict()),
   },
   {
@@ -95,23 +105,23 @@ export const KEYS: Key[] = [
     means: 'next election',
     act: (v) => v.toNext(v.run.elections, 1),
   },
-  { press: 'E', means: 'election before', act: (v) => v.toNext(v.run.elections, -1) },
+  { press: 'E', means: 'previous election', act: (v) => v.toNext(v.run.elections, -1) },
   { press: 'f', button: 'fault ›', means: 'next fault', act: (v) => v.toNext(v.run.faults, 1) },
-  { press: 'F', means: 'fault before', act: (v) => v.toNext(v.run.faults, -1) },
-  { press: 'n', means: 'next event found', act: (v) => v.toNext(v.hits, 1) },
-  { press: 'p', means: 'event found before', act: (v) => v.toNext(v.hits, -1) },
+  { press: 'F', means: 'previous fault', act: (v) => v.toNext(v.run.faults, -1) },
+  { press: 'n', means: 'next search result', act: (v) => v.toNext(v.hits, 1) },
+  { press: 'p', means: 'previous search result', act: (v) => v.toNext(v.hits, -1) },
   { press: 'd', means: 'first difference from the other run', act: (v) => v.toDifference() },
   { press: 'o', means: 'open another run, to compare', act: () => byId('other').click() },
   {
     press: 'b',
     button: 'The other run',
-    means: 'the whole run that was made smaller, and back',
+    means: 'switch between the shrunk and the original run',
     act: (v) => v.toSecond(),
   },
   {
     press: 'c',
     button: 'causes',
-    means: 'draw what led to the event',
+    means: 'show the causal chain of the event',
     act: (v) =>
       v.onLanes((lanes) => {
         lanes.showsCauses = !lanes.showsCauses;
@@ -128,7 +138,7 @@ export const KEYS: Key[] = [
   {
     press: 's',
     button: 'time scale',
-    means: 'events by time, or one after another',
+    means: 'space events by time, or evenly',
     act: (v) => v.onLanes((lanes) => lanes.toggleAxis()),
   },
   { press: '/', means: 'search', act: (v) => v.onLanes(() => byId('query').focus()) },
@@ -142,7 +152,7 @@ export const KEYS: Key[] = [
   {
     press: 'x',
     button: 'Copy command',
-    means: 'copy the command that repeats the run',
+    means: 'copy the command that reproduces the run',
     act: (v) => v.copyCommand(),
   },
   { press: 't', button: 'Theme', means: 'light or dark', act: (v) => v.toggleTheme() },
@@ -173,7 +183,7 @@ export function handleKey(viewer: Viewer, event: KeyboardEvent): void {
   if (typing && !(searching && event.key === 'Escape')) return;
   const key = keyOf(event);
   if (!key || (event.key === ' ' && target.matches('button, summary'))) return;
-  if (event.key !== 'Escape') event.preventDefault(); // It also closes a popover.
+  if (event.key !== 'Escape') event.preventDefault(); // Escape must still close popovers.
   key.act(viewer);
 }
 

@@ -1,4 +1,4 @@
-// What the page of a run and the playground both do at their start.
+// Startup code shared by the run report and the playground.
 import { byId, element } from '../base/dom.ts';
 import { Unreadable, type Run } from '../model/run.ts';
 import { frame } from './frame.ts';
@@ -11,15 +11,15 @@ export function complain(error: unknown): void {
   byId('page').replaceChildren(element('p', { class: 'message', role: 'alert' }, text));
 }
 
-/** What the program has put into this element; empty: nothing. */
+/** Removes a data element and returns the text that snowflk embedded in it, or '' if none. */
 export function takeText(id: string): string {
   const place = byId(id);
   const text = (place.textContent ?? '').trim();
-  place.remove(); // Its text would stay in memory.
+  place.remove(); // Free the text's memory.
   return text.startsWith('<!--') ? '' : text;
 }
 
-/** Builds the page anew. `change`: shows its second run. */
+/** Rebuilds the page for `run`. `change` switches to the report's second run. */
 export function showRun(run: Run, before: Viewer | undefined, change?: () => void): Viewer {
   before?.end();
   byId('page').replaceChildren(
@@ -31,7 +31,7 @@ export function showRun(run: Run, before: Viewer | undefined, change?: () => voi
   return viewer;
 }
 
-/** The reader drops a file on the page, or chooses one. */
+/** Registers a handler for files that the user drops on the page or picks. */
 export function onFile(take: (file: File) => void): void {
   addEventListener('dragover', (event) => event.preventDefault());
   addEventListener('drop', (event) => {

@@ -1,4 +1,4 @@
-// The bar that moves the cursor: play, step, scrub and speed.
+// The playback bar: play, step, scrub and speed.
 import { byId, element, setText } from '../base/dom.ts';
 import type { Cursor } from '../model/cursor.ts';
 import type { Player } from '../model/player.ts';
@@ -9,7 +9,7 @@ export class Transport {
   readonly scrub = byId<HTMLInputElement>('scrub');
   private ticked: Uint32Array | undefined;
 
-  /** `live`: nothing if the run is a file. */
+  /** `live` is undefined for a recorded run. */
   show(cursor: Cursor, player: Player, live: LiveState | undefined): void {
     const { run, event, steps } = cursor;
     const time = `${(cursor.time / 1e6).toFixed(3)} s`;

@@ -1,4 +1,7 @@
-// What one does with a run: move the cursor, play, change the view, search, compare.
+// The viewer's controller: navigation, playback, switching views, search and comparison.
+//
+// A run is immutable, and both views render it at one shared cursor. Input handlers only update
+// state and request a frame, so jumping to an event shows the same as stepping to it.
 import { isDark } from '../base/colours.ts';
 import { byId } from '../base/dom.ts';
 import { LanesView } from '../lanes/lanes_view.ts';
@@ -14,7 +17,7 @@ import { Transport, type LiveState } from './transport.ts';
 
 export type View = 'stage' | 'lanes';
 
-/** The first event in which two runs differ; 0: none does. */
+/** The first event at which two runs differ, or 0 if they are identical. */
 export function firstDifference(one: Run, other: Run): number {
   const events = Math.min(one.events, other.events);
   for (let event = 1; event <= events; ++event) {
@@ -28,13 +31,13 @@ export function firstDifference(one: Run, other: Run): number {
   return one.events === other.events ? 0 : events + 1;
 }
 
-/** The playground takes part in what a viewer does. */
+/** Hooks through which the playground extends the viewer. */
 export interface Guide {
-  /** Before each frame. Returns the caption, unless a rule is broken. */
+  /** Called before each frame. Returns the caption to show when there is no violation. */
   frame(cursor: Cursor): string;
-  /** The part of the address that holds the run. */
+  /** The URL fragment that encodes the run. */
   address(): string;
-  /** Whether time stands still. */
+  /** Whether playback must wait for the simulator. */
   waits(): boolean;
 }
 
@@ -44,22 +47,22 @@ export class Viewer {
   view: View = 'stage';
   /** The cursor stays at the newest event of a real cluster. */
   follows = false;
-  /** The real cluster is gone. */
+  /** The live cluster has shut down. */
   hasEnded = false;
   hits: Uint32Array = new Uint32Array();
-  frames: number[] = []; // how long the last ones took, in milliseconds
+  frames: number[] = []; // recent frame times, in milliseconds
   readonly stage = new Stage();
   readonly lanes: LanesView;
   readonly player = new Player();
   private readonly transport = new Transport();
   private readonly liveFlights = new LiveFlights();
-  private readonly ends = new AbortController(); // of the listeners
+  private readonly ends = new AbortController(); // removes the event listeners
   private other: Run | undefined;
   private showsRoutine = false;
   private banner = '';
   private pending = 0;
 
-  /** `change`: shows the second run of the page. */
+  /** `change` switches to the report's second run. */
   constructor(
     run: Run,
     private readonly onKey: (viewer: Viewer, event: KeyboardEvent) => void,
@@ -71,7 +74,7 @@ export class Viewer {
     this.readLink();
   }
 
-  /** Another viewer takes its place. */
+  /** Releases listeners and the pending frame before another viewer replaces this one. */
   end(): void {
     this.ends.abort();
     cancelAnimationFrame(this.pending);
@@ -91,7 +94,7 @@ export class Viewer {
     return this.showsRoutine || this.view === 'lanes';
   }
 
-  /** Takes a run of the playground that has the same past, and goes to `time` in it. */
+  /** Switches to a playground run that shares this run's prefix, and seeks to `time`. */
   goOnWith(run: Run, time?: number): void {
     const before = this.cursor;
     this.takeRun(run);
@@ -108,7 +111,7 @@ export class Viewer {
 
   // ---- A real cluster --------------------------------------------------------------------------
 
-  /** Takes the same run when it has gone on. It may have lost its oldest events. */
+  /** Switches to a newer copy of the live run, which may have dropped its oldest events. */
   replaceRun(run: Run): void {
     const before = this.run;
     const time = before.time[this.selected];
@@ -125,12 +128,12 @@ export class Viewer {
     }
     this.redraw();
   }
-  /** Takes the place of the caption while the page follows the cluster. */
+  /** Sets the text that replaces the caption while following a live cluster. */
   setBanner(text: string): void {
     this.banner = text;
     this.redraw();
   }
-  /** Goes to the end. If the run is that of a real cluster, it stays there. */
+  /** Seeks to the end, and keeps following new events if the cluster is live. */
   follow(): void {
     this.go(() => this.cursor.toEnd());
     this.follows = this.run.head.live === true;
@@ -191,7 +194,7 @@ export class Viewer {
 
   // ---- Moving the cursor -----------------------------------------------------------------------
 
-  /** The reader moves the cursor. That stops the play, and the following of a real cluster. */
+  /** Applies a user's cursor move, which stops playback and live following. */
   go(move: () => void): void {
     this.follows = false;
     this.player.pause();
@@ -201,7 +204,7 @@ export class Viewer {
   private tell(): void {
     this.lanes.reveal(this.selected);
     this.showCaption();
-    // Browsers limit how often a page may change its address.
+    // Browsers rate-limit URL updates.
     if (!this.player.playing) history.replaceState(null, '', this.link());
     this.redraw();
   }
@@ -219,7 +222,7 @@ export class Viewer {
   stepCaption(by: 1 | -1): void {
     this.go(() => this.cursor.stepCaption(by));
   }
-  /** For a presenter's clicker. */
+  /** Goes to the next note, or else to the next lesson. Meant for a presentation remote. */
   present(): void {
     const { event, stop } = this.cursor;
     this.stepCaption(1);
@@ -255,7 +258,7 @@ export class Viewer {
     if (time) this.select(this.run.eventAfter(Number(time[1]) * 1e6) - 1);
   }
 
-  /** At the end of a file's run, the play begins again. At that of a real cluster, it follows. */
+  /** At the end of a recorded run, playback restarts. At the end of a live run, it follows. */
   togglePlay(): void {
     const { cursor, player } = this;
     if (player.playing || this.follows) {
@@ -280,7 +283,7 @@ export class Viewer {
 
   // ---- The lanes -------------------------------------------------------------------------------
 
-  /** Shows the lanes, and does something with them. */
+  /** Switches to the lanes view and applies `act` to it. */
   onLanes(act: (lanes: LanesView) => void): void {
     if (this.view !== 'lanes') this.setView('lanes');
     act(this.lanes);
@@ -340,7 +343,7 @@ export class Viewer {
     byId('said').textContent = text;
   }
 
-  /** The part of the address that leads back to this moment. */
+  /** The URL fragment that restores the current view and position. */
   link(): string {
     if (this.guide) return `#${this.guide.address()}&t=${Math.floor(this.cursor.time)}`;
     const { axis, window } = this.lanes;
@@ -369,7 +372,7 @@ export class Viewer {
     if (!this.guide) this.copy(this.run.head.run.repro, 'the command');
   }
   private copy(text: string, what: string): void {
-    // A page that comes over plain HTTP has no clipboard.
+    // The clipboard API is unavailable over plain HTTP.
     (navigator.clipboard?.writeText(text) ?? Promise.reject()).then(
       () => this.say(`Copied ${what}.`),
       () => prompt(`Copy ${what}:`, text),

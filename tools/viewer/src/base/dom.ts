@@ -1,4 +1,4 @@
-// Elements with text. Users' texts come only through here, and stay text.
+// DOM helpers. User-supplied strings are always inserted as text, never as HTML.
 type Child = Node | string;
 
 export function element<K extends keyof HTMLElementTagNameMap>(
@@ -18,7 +18,7 @@ export function shape(tag: string, attributes: Record<string, string | number>):
   return made;
 }
 
-/** Leaves an equal text alone, so that a selection stays and a screen reader is silent. */
+/** Skips no-op updates, which would clear the selection and trigger screen readers. */
 export function setText(place: HTMLElement, text: string): void {
   if (place.textContent !== text) place.textContent = text;
 }

@@ -1,9 +1,9 @@
-// Bytes in a page or a link: deflated, and written in base64.
+// Deflate and base64 encoding of the data embedded in a report or URL.
 
 function fromBase64(text: string): Uint8Array<ArrayBuffer> {
   const native = Uint8Array as unknown as { fromBase64?: (t: string) => Uint8Array<ArrayBuffer> };
   if (native.fromBase64) return native.fromBase64(text);
-  // In pieces: the decoded text of a long run would take hundreds of megabytes.
+  // Decode in chunks: one string for a long run would take hundreds of megabytes.
   const clean = text.trim();
   const piece = 1 << 20;
   const padding = clean.endsWith('==') ? 2 : clean.endsWith('=') ? 1 : 0;
@@ -15,7 +15,7 @@ function fromBase64(text: string): Uint8Array<ArrayBuffer> {
   return bytes;
 }
 
-/** Fails if `text` is damaged, or has more than `most` bytes. */
+/** Rejects if `text` is corrupt or inflates to more than `most` bytes. */
 export async function inflated(text: string, most = Infinity): Promise<ArrayBuffer> {
   let size = 0;
   const bounded = new TransformStream<Uint8Array, Uint8Array>({
@@ -31,7 +31,7 @@ export async function inflated(text: string, most = Infinity): Promise<ArrayBuff
   ).arrayBuffer();
 }
 
-/** "run=...": a scenario as a part of a link to the playground. */
+/** Encodes a scenario as the "run=..." parameter of a playground URL. */
 export async function asLink(scenario: string): Promise<string> {
   const stream = new Blob([scenario]).stream().pipeThrough(new CompressionStream('deflate'));
   const bytes = new Uint8Array(await new Response(stream).arrayBuffer());

@@ -1,15 +1,15 @@
-// The rows of a window: each operation with its bar, and the order as a line through the bars.
+// Draws the visible operations as bars, and the linearization as a line through them.
 //
-// Labels are text in cells of their own, so none is cut off or lies over another. The axis has only
-// the events of these rows, evenly spaced: their order is all that matters.
+// Labels have their own table cells, so they never clip or overlap. The time axis spaces the
+// visible events evenly, because only their order matters.
 import { element, shape } from '../base/dom.ts';
 import type { KeyData, Row } from './data.ts';
 import { callOf, gapOf, isCulprit, numberText, valueTextOf } from './words.ts';
 
-/** When a row of the order takes effect: between two events, and after the rows before it. */
+/** An operation's linearization point: between two events, and after its predecessors. */
 const momentOf = (row: Row, key: KeyData) => (row.after ?? 0) + (row.step ?? 0) / (key.ordered + 1);
 
-/** Gives each moment of `rows` its place, in per cent of the width. No moment: the right edge. */
+/** Maps each instant in `rows` to a percentage of the width; undefined maps to the right edge. */
 function axisOf(rows: Row[], key: KeyData): (moment?: number) => number {
   const all = rows.flatMap((row) => [row.invoked, row.returned, row.step && momentOf(row, key)]);
   const moments = [...new Set(all)].filter((each) => each !== undefined).sort((a, b) => a - b);
@@ -36,7 +36,7 @@ function drawing(...shapes: Element[]): Element {
   return made;
 }
 
-/** The part of the order's line in row `at`. `points`: by row, where it takes effect. */
+/** The segment of the linearization line in row `at`. `points` has each row's x position. */
 function orderIn(points: (number | undefined)[], at: number): Element[] {
   const known = (some: (number | undefined)[]) => some.filter((each) => each !== undefined);
   const before = known(points.slice(0, at)).at(-1);
@@ -56,14 +56,14 @@ function orderIn(points: (number | undefined)[], at: number): Element[] {
 const cell = (name: string, ...children: (Node | string)[]) =>
   element('td', { class: name }, ...children);
 
-/** A line breaks after a comma, if it can. */
+/** Splits text into spans, so that lines wrap after commas. */
 const phrases = (text: string) => text.split(/(?<=, )/).map((each) => element('span', {}, each));
 
 function gapRow(count: number): HTMLElement {
   return element('tr', { class: 'gap' }, element('td', { colspan: '5' }, gapOf(count)));
 }
 
-/** The time of `selected` is shaded in all rows. */
+/** The interval of the `selected` operation is shaded in all rows. */
 export function chartRows(key: KeyData, rows: Row[], selected: Row): HTMLElement[] {
   const x = axisOf(rows, key);
   const points = rows.map((row) => row.step && x(momentOf(row, key)));
@@ -118,12 +118,12 @@ export function legend(): HTMLElement {
   return element(
     'ul',
     { class: 'legend', 'aria-label': 'Legend' },
-    item('from call to answer', bar(4, 96, 'ordered')),
-    item('takes effect', line(20, 0, 80, 100), point(50)),
-    item('fits no order', bar(4, 96, 'culprit')),
-    item('not in the order', bar(4, 96, 'outside')),
+    item('invocation to response', bar(4, 96, 'ordered')),
+    item('linearization point', line(20, 0, 80, 100), point(50)),
+    item('not linearizable', bar(4, 96, 'culprit')),
+    item('not linearized', bar(4, 96, 'outside')),
     item('outcome unknown', bar(4, 96, 'outside unknown')),
     item('failed', bar(4, 96, 'outside void')),
-    element('li', { class: 'named' }, element('span', {}, 'named by the verdict')),
+    element('li', { class: 'named' }, element('span', {}, 'part of the violation')),
   );
 }

@@ -3,39 +3,40 @@ import type { Run } from '../model/run.ts';
 
 /** One operation. Events are numbered in the order of the history. */
 export interface Row {
-  place: number; // among all rows of its key, from 0
+  place: number; // 0-based index among its key's rows
   process: string;
   command: string;
   reply: string; // empty: none was recorded
-  invoked: number; // an event
-  from: string; // its time
-  returned?: number; // none: the outcome is unknown
+  invoked: number; // event number
+  from: string; // invocation time
+  returned?: number; // absent if the outcome is unknown
   to?: string;
   failed?: boolean;
-  named?: boolean; // by the verdict
-  step?: number; // its place in the order, from 1
-  after?: number; // with a step: the event after which it takes effect
-  value?: string; // with a step: what its keys hold then
-  stuck?: string; // the order ends before it: "expected 2, got 1", or empty if it could come next
+  named?: boolean; // cited in the violation
+  step?: number; // 1-based position in the linearization
+  after?: number; // if linearized: the event after which it takes effect
+  value?: string; // if linearized: the resulting value of its keys
+  // Set where the linearization ends: "expected 2, got 1", or '' if this operation could come next.
+  stuck?: string;
 }
 
 export type Verdict = 'linearizable' | 'not_linearizable' | 'undecided';
 
-/** A key, or several that commands join. */
+/** One key, or several keys linked by multi-key commands. */
 export interface KeyData {
   names: string[]; // the first few
   joined: number;
   verdict: Verdict;
-  proven: boolean; // no order gets further
+  proven: boolean; // no longer linearization exists
   operations: number;
   ordered: number;
-  rows: Row[]; // of a long key only some: the order, where it ends, and then the others
+  rows: Row[]; // Truncated for long histories. Linearized operations come first, then the rest.
 }
 
 export interface HistoryData {
   operations: number;
   partitions: number;
-  keys: KeyData[]; // of many only some; those without a whole order come first
+  keys: KeyData[]; // may be truncated; keys without a full linearization come first
 }
 
 export function historyOf(run: Run): HistoryData | undefined {

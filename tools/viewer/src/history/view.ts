@@ -1,4 +1,4 @@
-// The page of a history: one key at a time, and a window of its rows around the selected one.
+// The linearizability report: one key at a time, with the rows around the selected operation.
 import { isDark } from '../base/colours.ts';
 import { button, byId, element } from '../base/dom.ts';
 import type { Run } from '../model/run.ts';
@@ -8,19 +8,19 @@ import { choiceOf, detailOf, findingOf, rangeOf, sizeOf, VERDICTS } from './word
 
 const ROWS_LEAST = 6;
 const ROWS_PINNED = 3;
-const PIXELS_PER_ROW = 40; // of a mouse wheel
+const PIXELS_PER_ROW = 40; // mouse wheel distance
 
 type Press = [keys: string[], shown: string, means: string, act: (view: View) => void];
 const PRESSES: Press[] = [
   [['ArrowDown', 'ArrowRight'], '↓', 'next operation', (v) => v.select(v.selected + 1)],
-  [['ArrowUp', 'ArrowLeft'], '↑', 'operation before', (v) => v.select(v.selected - 1)],
+  [['ArrowUp', 'ArrowLeft'], '↑', 'previous operation', (v) => v.select(v.selected - 1)],
   [['PageDown', 'j'], 'Page Down', 'later operations', (v) => v.turn(1)],
   [['PageUp', 'k'], 'Page Up', 'earlier operations', (v) => v.turn(-1)],
   [['Home'], 'Home', 'first operation', (v) => v.select(0)],
   [['End'], 'End', 'last operation', (v) => v.select(Infinity)],
-  [['v'], 'v', 'the end of the order', (v) => v.toEndOfOrder()],
+  [['v'], 'v', 'end of the linearization', (v) => v.toEndOfOrder()],
   [[']'], ']', 'next key', (v) => v.choose(v.chosen + 1)],
-  [['['], '[', 'key before', (v) => v.choose(v.chosen - 1)],
+  [['['], '[', 'previous key', (v) => v.choose(v.chosen - 1)],
   [['x'], 'x', 'copy the command that checks the history', (v) => v.copyCommand()],
   [['t'], 't', 'light or dark', () => toggleTheme()],
   [['?'], '?', 'this list', (v) => v.help.showModal()],
@@ -46,13 +46,13 @@ function helpDialog(): HTMLDialogElement {
 }
 
 class View {
-  chosen = 0; // a key
-  selected = 0; // one of its rows
+  chosen = 0; // key index
+  selected = 0; // row index within that key
   readonly help = helpDialog();
   readonly root = element('div', { id: 'history' });
-  private first = 0; // the window
+  private first = 0; // first visible row
   private size = ROWS_LEAST;
-  private rolled = 0; // the part of a row that the wheel has turned
+  private rolled = 0; // accumulated wheel movement, in fractions of a row
   private readonly chooser = element('select', { id: 'history-key' });
   private readonly finding = element('div', { class: 'finding', role: 'status' });
   private readonly body = element('tbody');
@@ -102,7 +102,7 @@ class View {
       { class: 'controls' },
       button('Earlier', () => this.turn(-1)),
       button('Later', () => this.turn(1)),
-      button('End of the order', () => this.toEndOfOrder()),
+      button('End of linearization', () => this.toEndOfOrder()),
       this.slider,
       this.range,
     );
@@ -115,14 +115,15 @@ class View {
     this.slider.addEventListener('input', () => this.select(this.slider.valueAsNumber));
     this.body.addEventListener('click', (event) => {
       const place = (event.target as Element).closest('tr')?.dataset.place;
-      if (place === undefined || !getSelection()?.isCollapsed) return; // The reader marks a text.
+      // The user is selecting text.
+      if (place === undefined || !getSelection()?.isCollapsed) return;
       this.select(this.key.rows.findIndex((row) => row.place === Number(place)));
     });
     this.chart.addEventListener('wheel', (event) => this.roll(event), { passive: true });
     addEventListener('resize', () => isShown() && this.draw());
     addEventListener('keydown', (event) => {
       if (!isShown() || this.help.open || event.ctrlKey || event.metaKey || event.altKey) return;
-      // The chooser and the slider need the keys that move for themselves.
+      // Leave navigation keys to a focused dropdown or slider.
       const inControl = event.target === this.chooser || event.target === this.slider;
       const press = PRESSES.find(([keys]) => keys.includes(event.key));
       if (!press || (inControl && event.key.length > 1)) return;
@@ -141,7 +142,7 @@ class View {
     else this.toEndOfOrder();
   }
 
-  /** Selects the operation at which the order ends, with mostly the order above it. */
+  /** Selects the operation at which the linearization ends, and scrolls it near the bottom. */
   toEndOfOrder(): void {
     const { rows } = this.key;
     const stuck = rows.findIndex((row) => row.stuck !== undefined);
@@ -165,7 +166,8 @@ class View {
   }
 
   private roll(event: WheelEvent): void {
-    if (event.ctrlKey || this.root.classList.contains('tall')) return; // It zooms or scrolls.
+    // Let the browser zoom or scroll.
+    if (event.ctrlKey || this.root.classList.contains('tall')) return;
     this.rolled += event.deltaY / PIXELS_PER_ROW;
     const rows = Math.trunc(this.rolled);
     this.rolled -= rows;
@@ -177,11 +179,14 @@ class View {
     this.detail.textContent = command;
     navigator.clipboard?.writeText(command).then(
       () => this.detail.prepend('Copied: '),
-      () => {}, // The reader can copy it from the page.
+      () => {}, // The user can still copy it from the page.
     );
   }
 
-  /** The window, below the earlier operations that the verdict names together with its culprit. */
+  /**
+   * The visible rows. If they include the violation, earlier operations that it cites are pinned on
+   * top.
+   */
   private rowsToDraw(): Row[] {
     const rows = this.key.rows.slice(this.first, this.first + this.size);
     if (!rows.some((row) => row.named && row.stuck)) return rows;
@@ -189,7 +194,7 @@ class View {
     return [...earlier.slice(-ROWS_PINNED), ...rows];
   }
 
-  /** Draws as many rows as fit. `firstOf` says where a window of a size should begin. */
+  /** Draws as many rows as fit. `firstOf` picks the first row, given the number of rows. */
   private draw(firstOf?: (size: number) => number): void {
     const { rows } = this.key;
     const wanted = this.first;

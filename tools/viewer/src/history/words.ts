@@ -1,4 +1,4 @@
-// What the page says of a history, a key and an operation.
+// UI text for the linearizability report.
 import type { HistoryData, KeyData, Row, Verdict } from './data.ts';
 
 export const VERDICTS: Record<Verdict, string> = {
@@ -30,32 +30,32 @@ export function choiceOf(key: KeyData): string {
 
 export const callOf = (row: Row) => (row.reply ? `${row.command} → ${row.reply}` : row.command);
 
-/** Whether `row` is the operation that does not fit. */
+/** Whether `row` is the first operation that cannot be linearized. */
 export const isCulprit = (key: KeyData, row: Row) =>
   key.verdict === 'not_linearizable' && Boolean(row.stuck);
 
-/** What is known of a key: a headline, and a sentence on its order. */
+/** The result for one key: a headline and an explanation. */
 export function findingOf(key: KeyData): [headline: string, sentence: string] {
   const ordered = counted(key.ordered, 'operation');
   if (key.verdict === 'linearizable') {
-    return ['One order explains every answer', `It has ${ordered}, and respects real time.`];
+    return ['A linearization exists', `The linearization has ${ordered} and respects real time.`];
   }
   const stuck = key.rows.find((row) => row.stuck !== undefined);
   if (stuck && isCulprit(key, stuck)) {
-    const which = key.proven ? 'no order' : 'no order that the search found';
+    const which = key.proven ? 'no linearization' : 'no linearization that the search found';
     return [
       `${stuck.command}: ${stuck.stuck}`,
       `This operation of process ${stuck.process} is the first that fits ${which}. ` +
-        `The longest order ends after ${ordered}.`,
+        `The longest linearizable prefix ends after ${ordered}.`,
     ];
   }
   return [
-    key.verdict === 'undecided' ? 'The search ran out of steps' : 'No order explains every answer',
-    `The longest order that it found has ${ordered}. A larger --steps lets it search for longer.`,
+    key.verdict === 'undecided' ? 'The search ran out of steps' : 'No linearization exists',
+    `The longest linearizable prefix found has ${ordered}. Raise --steps to search longer.`,
   ];
 }
 
-/** What stands in the place of the value of an operation. */
+/** The text for an operation's value column. */
 export function valueTextOf(key: KeyData, row: Row): string {
   if (row.value !== undefined) return row.value;
   if (isCulprit(key, row)) return row.stuck ?? '';
@@ -65,11 +65,11 @@ export function valueTextOf(key: KeyData, row: Row): string {
 }
 
 function fateOf(key: KeyData, row: Row): string {
-  if (row.step !== undefined) return `It is number ${numberText(row.step)} of the order.`;
+  if (row.step !== undefined) return `It is number ${numberText(row.step)} in the linearization.`;
   if (isCulprit(key, row)) return `It cannot come next: ${row.stuck}.`;
   if (row.failed) return 'It failed, so it had no effect.';
-  if (row.returned === undefined) return 'The order does without it.';
-  return 'The order ends before it.';
+  if (row.returned === undefined) return 'The linearization omits it.';
+  return 'The linearization ends before it.';
 }
 
 export function detailOf(key: KeyData, row: Row): string {

@@ -1,16 +1,16 @@
-// Where events lie from left to right: by time, or one after another. Little happens for most of a
-// run's time, and much in a few microseconds; one after another, all of it can be read.
+// The horizontal axis: by time, or by event number. Events come in bursts of a few microseconds, so
+// spacing them evenly is often easier to read.
 import type { Run } from '../model/run.ts';
 
 export interface Axis {
   name: 'time' | 'order';
-  /** The place of an event. */
+  /** An event's position on the axis. */
   at(event: number): number;
-  /** The first event behind this place, or the number of events + 1. */
+  /** The first event after this position, or the number of events + 1. */
   after(place: number): number;
   end: number;
   least: number; // the smallest window
-  /** What stands at a place, when marks are `step` apart. */
+  /** The tick label at a position, when ticks are `step` apart. */
   label(place: number, step: number): string;
 }
 

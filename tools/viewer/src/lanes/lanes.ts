@@ -1,26 +1,26 @@
-// Draws the run: a lane for clients and one for each node; messages go from lane to lane.
+// Draws a space-time diagram: one lane for the clients, one per node, and messages between them.
 //
-// A frame must take a few milliseconds however long the run is. So of many events in the window
-// only a sample is drawn; faults, elections and the selected event always are.
+// A frame must take a few milliseconds however long the run is, so a crowded window is sampled.
+// Faults and elections are sampled separately, and the selected event is always drawn.
 import { colourOfTerm, type Palette } from '../base/colours.ts';
 import { contextOf } from '../base/dom.ts';
 import { after, type Run } from '../model/run.ts';
 import type { Axis } from './axis.ts';
 
 export interface Range {
-  from: number; // places on the axis
+  from: number; // axis positions
   to: number;
 }
 
 export interface Scene {
   window: Range;
   selected: number;
-  causes: number[]; // the selected event and what led to it; empty: not shown
+  causes: number[]; // the selected event's causal chain; empty if hidden
 }
 
 const DRAWN_MAX = 6000; // events, in one frame
 const MARKS_MAX = 1500;
-const LEFT = 44; // the names of the lanes
+const LEFT = 44; // pixels reserved for lane labels
 
 export class Lanes {
   private readonly context: CanvasRenderingContext2D;
@@ -108,7 +108,7 @@ export class Lanes {
       context.fillText(run.nameOf(node), 14, this.laneOf(node));
   }
 
-  /** A band in the colour of the term: high for a leader, low for others, none while it is down. */
+  /** Draws a band in the term's colour: thick for a leader, thin for others, dashed while down. */
   private drawRoles(node: number, window: Range): void {
     const { context, run, colours } = this;
     const turns = run.turns[node];
@@ -150,7 +150,7 @@ export class Lanes {
     }
   }
 
-  /** A line above the lane of each node that does not reach all others. */
+  /** Draws a line above each node's lane while it is partitioned from any peer. */
   private drawCuts(window: Range): void {
     const { context, run, colours } = this;
     const [events, from, to] = ['event', 'from', 'to'].map((name) => run.column(`cut_${name}`));
@@ -177,7 +177,7 @@ export class Lanes {
     context.lineWidth = 1;
   }
 
-  /** A bar for each call. */
+  /** Draws a bar for each client operation. */
   private drawCalls(window: Range): void {
     const { context, run, colours } = this;
     const [invoked, returned, client, outcome] = ['invoked', 'returned', 'client', 'outcome'].map(
@@ -185,7 +185,7 @@ export class Lanes {
     );
     const rows = 5;
     const until = after(invoked, this.axis.after(window.to));
-    // A call that began long before the window may still wait.
+    // An operation invoked before the window may still be pending.
     const from = Math.max(0, after(invoked, this.axis.after(window.from)) - 400);
     const step = Math.max(1, Math.ceil((until - from) / DRAWN_MAX));
     const middle = this.laneOf(0);

@@ -1,4 +1,4 @@
-// The second view of a run: the overview, the lanes, the panel and the list.
+// The lanes view: an overview strip, the space-time diagram, a state panel and an event list.
 import { palette, type Palette } from '../base/colours.ts';
 import { byId, element, secondsOf } from '../base/dom.ts';
 import { causesOf } from '../model/moment.ts';
@@ -9,7 +9,7 @@ import { List } from './list.ts';
 import { Overview } from './overview.ts';
 import { Panel } from './panel.ts';
 
-/** Shorter runs are shown one event after another at first. */
+/** Runs with up to this many events default to the evenly spaced axis. */
 const READABLE = 20_000;
 
 /** The elements that a LanesView fills. */
@@ -56,13 +56,13 @@ export class LanesView {
   window: Range;
   axis: Axis;
   showsCauses = false;
-  private colours: Palette | undefined; // nothing: the canvases must be measured again
+  private colours: Palette | undefined; // undefined when the canvases must be remeasured
   private lanes!: Lanes;
   private overview!: Overview;
   private panel!: Panel;
   private list!: List;
 
-  /** It listens until `signal` is aborted. */
+  /** Event listeners are removed when `signal` is aborted. */
   constructor(
     private run: Run,
     private readonly reader: Reader,

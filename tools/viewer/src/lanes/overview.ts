@@ -1,4 +1,4 @@
-// The whole run in one strip: who leads, how much happens, faults, and the window of the lanes.
+// A minimap of the run: leaders, event density, faults and the visible range.
 import { colourOfTerm, type Palette } from '../base/colours.ts';
 import { contextOf } from '../base/dom.ts';
 import type { Run } from '../model/run.ts';

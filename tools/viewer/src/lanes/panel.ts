@@ -5,7 +5,7 @@ import { causesOf, effectsOf, nodesAt, entriesAt, type NodeState } from '../mode
 import type { Run } from '../model/run.ts';
 import { fieldRows, historyAt } from '../stage/store.ts';
 
-const CELLS = 16; // of each log
+const CELLS = 16; // entries shown per log
 
 export class Panel {
   private shown = 0;
@@ -27,7 +27,7 @@ export class Panel {
       ...(this.run.head.store
         ? [...fieldRows(this.run, states, event), historyAt(this.run, event)]
         : [
-            element('h2', {}, 'The logs after it'),
+            element('h2', {}, 'Logs after this event'),
             ...this.logs(states, event),
             element('h2', {}, 'The nodes'),
             this.table(states),
@@ -66,7 +66,7 @@ export class Panel {
       for (const cause of shown) list.append(element('li', {}, this.link(cause)));
       const more = causes.length - shown.length;
       place.append(
-        element('h2', {}, `Because of${more > 0 ? ` (${more} more are left out)` : ''}`),
+        element('h2', {}, `Caused by${more > 0 ? ` (${more} more are left out)` : ''}`),
         list,
       );
     }
@@ -80,7 +80,7 @@ export class Panel {
   }
 
   private compared(event: number, other: Run): HTMLElement {
-    if (event > other.events) return element('p', {}, 'The other run has ended before.');
+    if (event > other.events) return element('p', {}, 'The other run ended before this event.');
     const at = secondsOf(other.time[event]);
     return element('p', {}, `In the other run, at ${at}: ${other.lineOf(event)}`);
   }
@@ -105,14 +105,14 @@ export class Panel {
       element(
         'p',
         {},
-        `${this.run.nameOf(state.node)} does not reach ` +
+        `${this.run.nameOf(state.node)} cannot reach ` +
           `${state.cutOffFrom.map((n) => this.run.nameOf(n)).join(', ')}.`,
       ),
     );
     return element('div', {}, table, ...lines);
   }
 
-  /** The newest entries of all logs, under each other; dashed ones are not committed. */
+  /** The tail of each log, aligned by index. Uncommitted entries are dashed. */
   private logs(states: NodeState[], event: number): HTMLElement[] {
     const end = Math.max(CELLS, ...states.map((state) => state.last));
     const first = end - CELLS + 1;

@@ -1,8 +1,8 @@
-// The box for SET and GET through any node.
+// The form that sends SET and GET to a chosen node.
 import { button, element, setText } from '../base/dom.ts';
 import { sentenceOf, useKey, type Member, type Said } from './demo.ts';
 
-/** A value in quotes, so that it cannot be taken for a word of the page. */
+/** Quotes a value, so that it cannot be mistaken for UI text. */
 export function textOfValue(said: Said): string {
   return said.text === null ? 'no such key' : `"${said.text}"`;
 }
@@ -49,7 +49,7 @@ export class Box {
     });
   }
 
-  /** The options stay as they are while the members do, so an open list stays open. */
+  /** Rebuilds the options only if the membership changed, so an open dropdown stays open. */
   update(nodes: Member[]): void {
     const ids = nodes.map((node) => String(node.id));
     if ([...this.node.options].map((option) => option.value).join() === ids.join()) return;
@@ -63,7 +63,7 @@ export class Box {
     const ask = ++this.asks;
     const asked = `${writes ? 'SET' : 'GET'} through n${this.node.value}`;
     const show = (text: string, outcome: string) => {
-      if (ask !== this.asks) return; // A later one has overtaken it.
+      if (ask !== this.asks) return; // Superseded by a later request.
       setText(this.answer, `${asked}: ${text}`);
       this.answer.dataset.outcome = outcome;
     };

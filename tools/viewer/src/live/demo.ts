@@ -1,7 +1,7 @@
 // The requests that the page makes to `snowflk demo` (tools/cli/demo/live_page.cpp).
 import { readRun, Unreadable, type Run } from '../model/run.ts';
 
-/** What a node has answered. */
+/** A node's reply to GET or SET. */
 export interface Said {
   outcome: 'ok' | 'failed' | 'unknown';
   text: string | null; // the value, "OK" or an error; null: there is no such key
@@ -13,14 +13,14 @@ export interface Member {
   redis_cli: string;
   standing: string;
   cut_off: boolean;
-  value?: Said; // of State.key
+  value?: Said; // this node's value for State.key
 }
-/** The cluster and the demo's client, now. */
+/** The current state of the cluster and the load generator. */
 export interface State {
   banner: string;
   nodes: Member[];
-  has_keys: boolean; // The nodes take GET and SET.
-  key: string | null; // that the box has used last
+  has_keys: boolean; // whether the nodes support GET and SET
+  key: string | null; // the key last used in the form
   load: boolean;
   silence_ms: number;
   bucket_ms: number;
@@ -28,7 +28,7 @@ export interface State {
   recovered: string;
 }
 
-/** Throws Unreadable with the demo's sentence if that refuses. */
+/** Throws Unreadable with the server's error message if the request is rejected. */
 async function request(method: string, path: string, more: Record<string, string> = {}) {
   const token = new URLSearchParams(location.search).get('token') ?? '';
   const answer = await fetch(`${path}?${new URLSearchParams({ token, ...more })}`, { method });
@@ -42,7 +42,7 @@ export async function fetchRun(): Promise<Run> {
 export async function fetchState(): Promise<State> {
   return (await request('GET', '/state')).json();
 }
-/** The outcome comes later, in the banner. */
+/** Sends a cluster action. Its result appears later, in the banner. */
 export async function order(action: string, node?: number): Promise<void> {
   await request('POST', '/do', node ? { action, node: String(node) } : { action });
 }

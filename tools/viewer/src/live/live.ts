@@ -1,4 +1,4 @@
-// The page over a real cluster: `snowflk demo` serves it, tells what happens, and takes commands.
+// The live view of a real cluster. It polls `snowflk demo` for events and sends it commands.
 import type { Viewer } from '../app/viewer.ts';
 import { button, byId, element, setText } from '../base/dom.ts';
 import type { Run } from '../model/run.ts';
@@ -8,7 +8,7 @@ import { fetchRun, fetchState, order, sentenceOf, type Member, type State } from
 import { Load } from './load.ts';
 
 const EVERY = 200; // milliseconds
-const SILENCE_SHOWN = 1000; // likewise
+const SILENCE_SHOWN = 1000; // milliseconds
 const NODES = 9;
 
 const pause = () => new Promise((go) => setTimeout(go, EVERY));
@@ -44,7 +44,7 @@ class Controls {
     );
     byId('side').append(this.box.place, this.load.place, members);
     byId('side').classList.add('live');
-    // The actions are those of the node as it is now.
+    // Return to the present, because actions apply to the node's current state.
     viewer.stage.onChoose = ({ kind }) => kind === 'node' && !viewer.hasEnded && viewer.follow();
     viewer.stage.actionsOn = (subject) => {
       const member = this.nodes.find(({ id }) => subject.kind === 'node' && id === subject.node);
@@ -76,7 +76,7 @@ class Controls {
     this.load.update(state);
     this.viewer.setBanner(bannerOf(state));
     for (let node = 1; node <= NODES; ++node) {
-      // A paused page shows an earlier moment, at which the values may have been others.
+      // Hide current values while paused, because the view shows an earlier state.
       const member = this.viewer.follows ? state.nodes.find(({ id }) => id === node) : undefined;
       const slot = this.viewer.stage.slotOf(node);
       setText(slot, answerOf(member));
@@ -109,7 +109,7 @@ export async function startLive(show: (run: Run) => Viewer): Promise<void> {
   const viewer = show(first);
   const controls = new Controls(viewer);
   for (let failures = 0; failures < 3; await pause()) {
-    // A paused page keeps its events, which the demo may drop meanwhile.
+    // Do not refetch the run while paused: the demo may have dropped the events on screen.
     const asked = Promise.all([fetchState(), viewer.follows ? fetchRun() : undefined]);
     const [state, run] = await asked.catch(() => []);
     failures = state ? 0 : failures + 1;

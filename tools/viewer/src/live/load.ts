@@ -2,7 +2,7 @@
 import { button, element, setText, shape } from '../base/dom.ts';
 import type { State } from './demo.ts';
 
-const TOP = 125; // writes a second; the load has at most 100
+const TOP = 125; // top of the graph in writes/s; the load peaks at 100
 
 export class Load {
   private on = false;

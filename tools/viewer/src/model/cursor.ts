@@ -1,14 +1,13 @@
-// Where the reader is in a run: an event, and one of the captions that show at it.
-// The stage and the lanes share it.
+// The current position in a run: an event and one of its captions. Both views share it.
 import type { Moment } from './moment.ts';
 import { captionAt, captionsOf, type Caption } from './notes.ts';
 import { after, ROUTINE, type Note, type Run } from './run.ts';
 
 export class Cursor {
   event = 1;
-  /** A place in `captions`; -1: none shows. */
+  /** Index into `captions`, or -1 if none is shown. */
   private shown = -1;
-  /** In the playground, the cursor may stand between two events. */
+  /** The exact time, when the playground's cursor is between two events. */
   private between: number | undefined;
   readonly captions: Caption[];
   private readonly ends: Uint32Array; // the event of each caption
@@ -39,7 +38,7 @@ export class Cursor {
   get caption(): Caption | undefined {
     return this.captions[this.shown];
   }
-  /** The place of the caption, if the cursor is where that caption is true; else -1. */
+  /** The caption's index if the cursor is at that caption's final event, else -1. */
   get stop(): number {
     return this.caption?.event === this.event ? this.shown : -1;
   }
@@ -55,12 +54,12 @@ export class Cursor {
     }
     return { event: this.event, notes: this.captions[this.stop]?.notes ?? 0 };
   }
-  /** The place of `event` among the steps. A hidden event lies just behind the step before it. */
+  /** The index of `event` in `steps`. A hidden event maps to just after the preceding step. */
   placeOf(event: number): number {
     const at = after(this.steps, event) - 1;
     return this.steps[at] === event ? at : at + 0.01;
   }
-  /** The next step; nothing at the last event. */
+  /** The event of the next step, or undefined at the end. */
   get next(): number | undefined {
     return this.steps[after(this.steps, this.event)];
   }
@@ -88,7 +87,7 @@ export class Cursor {
     this.toEvent(this.run.events);
     if (this.stop >= 0) this.toCaption(this.captions.length - 1);
   }
-  /** The broken rule; the end, if the run has passed. */
+  /** Seeks to the violation, or to the end if the run passed. */
   toVerdict(): void {
     this.toEnd();
     this.toCaption(this.captions.findIndex((caption) => caption.kind === 'broken'));
@@ -97,7 +96,7 @@ export class Cursor {
     if (this.stop >= 0) this.toCaption(this.stop + by);
     else this.toCaption(after(this.ends, this.event) - (by === 1 ? 0 : 1));
   }
-  /** Goes to the next step or the one before. Each further caption at an event is a step too. */
+  /** Steps forward or back. Multiple captions at one event count as separate steps. */
   step(by: 1 | -1): void {
     if (this.stop >= 0 && this.ends[this.stop + by] === this.event) {
       this.shown += by;

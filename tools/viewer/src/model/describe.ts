@@ -6,7 +6,7 @@ export function answerOf(run: Run, event: number): string {
   return run
     .textOf(event)
     .replace(/: ok, (?!.*: ok, )/s, ' → ')
-    .replace(/: unknown$/, ': no answer came')
+    .replace(/: unknown$/, ': no response')
     .replace(/: failed$/, ': refused, or its node was down');
 }
 
@@ -15,10 +15,10 @@ export function sentenceOf(run: Run, event: number): string {
   const node = run.node[event] === 0 ? '' : run.nameOf(run.node[event]);
   const [title, text] = [run.titleOf(event).replaceAll('_', ' '), run.partsOf(event).text];
   if (run.peer[event] !== 0) return `${node} gets ${title}${text && `: ${text}`}`;
-  if (title === 'invoked') return `A client asks ${text}`;
+  if (title === 'invoked') return `A client sends ${text}`;
   if (title === 'returned') return `A client's request ends: ${answerOf(run, event)}`;
   if (title === 'request arrived') return `From a client, ${node} gets ${text}`;
-  // The text of a node's event begins with a verb, or is a sentence about the node.
+  // Event text either starts with a verb ("n1 votes") or needs a colon ("n1: its disk").
   const verb = text !== '' && !/^(its|a|the|all|reads of) /.test(text);
   return `${node && (verb ? `${node} ` : `${node}: `)}${text || title}`;
 }

@@ -1,7 +1,7 @@
-// The cluster at one event: the state of each node, its log, and whom it reaches.
+// Reconstructs the cluster at one event: each node's state, log and connectivity.
 import { after, type Run } from './run.ts';
 
-/** After `event`, and after what the script changed before the note at the place `notes`. */
+/** A point in a run: after `event`, and after the script's changes up to note number `notes`. */
 export interface Moment {
   event: number;
   notes: number;
@@ -9,7 +9,7 @@ export interface Moment {
 
 export interface NodeState {
   node: number;
-  /** A role, or a state like "down". "absent": the run knows nothing of the node yet. */
+  /** A role, or a status such as "down". "absent" means that the node has not appeared yet. */
   standing: string;
   term: number;
   vote: number;
@@ -22,13 +22,13 @@ export interface NodeState {
   snapshot: number;
   keys: number;
   voters: number[]; // empty: not known
-  outgoing: number[]; // the old voters, during a change
+  outgoing: number[]; // the old voters of a joint configuration
   learners: number[];
-  votes: number[]; // that a candidate has counted
+  votes: number[]; // votes received as a candidate
   transferee: number;
-  lease: number; // when it ends, in milliseconds
+  lease: number; // expiry time, in milliseconds
   work: string[];
-  /** It changed with this very event. */
+  /** Whether this event changed the node's state. */
   changed: boolean;
   cutOffFrom: number[];
 }
@@ -39,7 +39,7 @@ export interface FileState {
   entry: number; // the index of a damaged entry in it; 0: none is known
 }
 
-/** The end of those rows of `table`, between `from` and `to`, that hold at `moment`. */
+/** The end of the rows in [`from`, `to`) of `table` that have taken effect by `moment`. */
 function rowsUntil(run: Run, table: string, moment: Moment, from = 0, to?: number): number {
   const [events, notes] = [run.column(`${table}_event`), run.column(`${table}_note`)];
   let end = after(events, moment.event, from, to);
@@ -47,7 +47,7 @@ function rowsUntil(run: Run, table: string, moment: Moment, from = 0, to?: numbe
   return end;
 }
 
-/** The row of `node` that holds at `moment`; -1: none does yet. */
+/** The latest state row of `node` at `moment`, or -1 if there is none. */
 function rowAt(run: Run, node: number, moment: Moment): number {
   const from = run.rowStart[node];
   const row = rowsUntil(run, 'row', moment, from, run.rowStart[node + 1]) - 1;
@@ -71,7 +71,7 @@ function membersOf(set: number): number[] {
   return members;
 }
 
-/** A number stands for the moment right after that event. */
+/** Each node's state at a moment, or right after the given event number. */
 export function nodesAt(run: Run, at: Moment | number): NodeState[] {
   const moment = typeof at === 'number' ? { event: at, notes: 0 } : at;
   const cuts = cutsAt(run, moment);
@@ -106,9 +106,9 @@ export function nodesAt(run: Run, at: Moment | number): NodeState[] {
   return states;
 }
 
-/** A node that starts or repairs has not opened its log. This gives it the one that it had last. */
+/** Fills in the last known log of a node whose log is closed for boot or repair. */
 export function lastOpenLog(run: Run, moment: Moment, state: NodeState): NodeState {
-  const waiting = run.head.standings.indexOf('waiting'); // with a new directory
+  const waiting = run.head.standings.indexOf('waiting'); // The node has a new, empty directory.
   for (let row = rowAt(run, state.node, moment); row >= run.rowStart[state.node]; --row) {
     const number = (name: string) => run.column(`row_${name}`)[row];
     if (number('standing') === waiting) break;
@@ -119,7 +119,7 @@ export function lastOpenLog(run: Run, moment: Moment, state: NodeState): NodeSta
   return state;
 }
 
-/** The share of its election timeout that is left to `node` after `event`; 0: no timer runs. */
+/** The remaining fraction of the node's election timeout, or 0 if no timer is running. */
 export function timerAt(run: Run, node: number, event: number, time: number): number {
   const [events, from] = [run.column('timer_event'), run.timerStart[node]];
   const row = after(events, event, from, run.timerStart[node + 1]) - 1;
@@ -135,7 +135,7 @@ export function timerAt(run: Run, node: number, event: number, time: number): nu
   return Math.max(0, 1 - (time - begun) / length);
 }
 
-/** A newcomer gives up its vote for the term in which it joins. It stores that as its own. */
+/** Detects the self-vote that a joining node stores so as not to vote in its first term. */
 export function hasJustJoined(run: Run, { node, vote, term }: NodeState): boolean {
   if (vote !== node) return false;
   const [standings, terms] = [run.column('row_standing'), run.column('row_term')];
@@ -151,14 +151,14 @@ export function leaderAmong(states: NodeState[]): NodeState | undefined {
   return states.filter(({ standing }) => standing === 'leader').sort((a, b) => b.term - a.term)[0];
 }
 
-/** The node whose configuration counts: the leader, or else the one with the longest log. */
+/** The node whose configuration is displayed: the leader, or else the one with the longest log. */
 export function bestInformed(states: NodeState[]): NodeState {
   return leaderAmong(states) ?? states.reduce((a, b) => (b.last > a.last ? b : a));
 }
 
 export type Progress = Map<number, { next: number; match: number }>;
 
-/** What a leader knows of the log of each other member. Empty for other nodes. */
+/** A leader's nextIndex and matchIndex for each peer. Empty for other nodes. */
 export function progressAt(run: Run, state: NodeState | undefined, event: number): Progress {
   const found: Progress = new Map();
   if (state?.standing !== 'leader') return found;
@@ -177,10 +177,10 @@ export function progressAt(run: Run, state: NodeState | undefined, event: number
 export interface KeyState {
   name: string;
   value: string;
-  deadline: number; // milliseconds; 0: it has none
+  deadline: number; // expiry time in milliseconds, or 0 for none
 }
 
-/** By name. Empty if the node has many. */
+/** The node's keys, sorted by name. Empty if there were too many to record. */
 export function keysAt(run: Run, { node, keys }: NodeState, event: number): KeyState[] {
   const [events, names, values, deadlines] = ['event', 'name', 'value', 'deadline'].map((name) =>
     run.column(`key_${name}`),
@@ -201,7 +201,7 @@ export function keysAt(run: Run, { node, keys }: NodeState, event: number): KeyS
   return found.sort((one, other) => (one.name < other.name ? -1 : 1));
 }
 
-/** By name. */
+/** The node's files, sorted by name. */
 export function filesAt(run: Run, node: number, moment: Moment): FileState[] {
   const [GONE, DAMAGED] = [0, 2];
   const [names, states] = [run.column('file_name'), run.column('file_state')];
@@ -239,7 +239,7 @@ export function entriesAt(
   const of = run.column('log_term');
   let missing = entries.length;
   let at = after(run.column('log_event'), event, run.logStart[node], run.logStart[node + 1]) - 1;
-  // What was appended last holds; it may have replaced earlier entries.
+  // Scan backwards, because later appends overwrite earlier entries.
   for (; at >= run.logStart[node] && missing > 0; --at) {
     const from = Math.max(first, begins[at]);
     const to = Math.min(last, begins[at] + counts[at] - 1);
@@ -255,14 +255,14 @@ export function entriesAt(
   return entries;
 }
 
-/** The event, its cause, the cause of that, and so on: back to the first. */
+/** The causal chain from `event` back to its root. */
 export function causesOf(run: Run, event: number): number[] {
   const chain = [];
   for (let at = event; at !== 0; at = run.cause[at]) chain.push(at);
   return chain;
 }
 
-/** The first events that `event` led to, up to `most`. */
+/** Up to `most` events directly caused by `event`. */
 export function effectsOf(run: Run, event: number, most: number): number[] {
   const effects: number[] = [];
   for (let at = event + 1; at <= run.events && effects.length < most; ++at) {

@@ -1,21 +1,23 @@
-// The captions of a run: its story, its notes, and the rule that it broke.
+// The captions of a run: the scenario's description, its notes, and any violation.
 import { after, type Run } from './run.ts';
 
 export interface Caption {
   kind: 'story' | 'note' | 'broken';
-  /** "Note 3 of 9", "Broken rule: log matching" */
+  /** "Note 3 of 9", "Violation: log matching" */
   label: string;
   text: string;
-  /** It narrates the events after `from`, and is true after `event`. */
+  /**
+   * The caption is shown for events in (`from`, `event`], and describes the state after `event`.
+   */
   from: number;
   event: number;
-  /** Which changes of the script after `event` it includes. See Moment. */
+  /** How many of the script's changes after `event` are included. See Moment. */
   notes: number;
-  /** When it is true, if that is later than `event`. */
+  /** The time that it describes, if later than `event`. */
   time?: number;
 }
 
-/** Checks say "node 3" where the page says n3. Text in quotes belongs to users, and stays. */
+/** Rewrites "node 3" in a checker's message as "n3", except in quoted user data. */
 function withShortNames(sentence: string): string {
   const names = /"(?:[^"\\]|\\.)*"|\b[Nn]odes? (\d+(?:(?:, | and )\d+)*)\b/g;
   return sentence.replace(names, (all, ids?: string) => ids?.replace(/\d+/g, 'n$&') ?? all);
@@ -27,7 +29,10 @@ function endOfNamed(run: Run): number {
   return Math.max(0, ...run.column('call_returned').filter((_, call) => named[call]));
 }
 
-/** A check of the history fails at the end, and names the operation with its times. */
+/**
+ * The event to blame for a failure. History checks run at the end, so the offending operation is
+ * located by the times in the message.
+ */
 function culpritOf(run: Run): number {
   const { sentence, property } = run.head.run;
   if (run.head.store) return (property === 'linearizability' && endOfNamed(run)) || run.events;
@@ -70,10 +75,10 @@ function notesOf(run: Run): Caption[] {
 function trialOf(run: Run): string {
   if (!run.head.in_trial) return '';
   const isShown = run.kindOf(run.events) === 'trial';
-  return isShown ? ', in a trial on a copy' : ', in a later trial that the picture does not show';
+  return isShown ? ', in a probe on a copy of the cluster' : ', in a later probe that is not shown';
 }
 
-/** In the order in which they show. */
+/** All captions, in display order. */
 export function captionsOf(run: Run): Caption[] {
   const { story, notes, live, play, run: outcome } = run.head;
   if (live) return [];
@@ -89,7 +94,7 @@ export function captionsOf(run: Run): Caption[] {
     const culprit = culpritOf(run);
     captions.push({
       kind: 'broken',
-      label: `Broken rule: ${rule}${trialOf(run)}`,
+      label: `Violation: ${rule}${trialOf(run)}`,
       text: withShortNames(outcome.sentence),
       from: culprit,
       event: culprit,
@@ -99,16 +104,16 @@ export function captionsOf(run: Run): Caption[] {
   return captions.sort((one, other) => one.event - other.event);
 }
 
-/** The place of the first caption that shows at `event`; -1: none does. */
+/** The index of the first caption shown at `event`, or -1. */
 export function captionAt(captions: Caption[], ends: Uint32Array, event: number): number {
   const at = after(ends, event - 1);
   return at < captions.length && (captions[at].from < event || ends[at] === event) ? at : -1;
 }
 
-/** The nodes and entries that a caption names. */
+/** The nodes and entries that a caption mentions, to be highlighted. */
 export interface Marks {
   nodes: Set<number>;
-  /** `nodes`: those that the same sentence names. */
+  /** `nodes` are those mentioned in the same sentence as the entries. */
   entries: { first: number; last: number; nodes: number[] }[];
   broken: boolean;
 }
@@ -118,8 +123,8 @@ const ENTRIES = /\b(?:entry|entries|index|indexes) (\d+)(?: (to|and) (\d+))?\b/g
 export function marksOf(run: Run, caption: Caption | undefined): Marks {
   const marks: Marks = { nodes: new Set(), entries: [], broken: caption?.kind === 'broken' };
   if (!caption || caption.kind === 'story') return marks;
-  // A check compares the logs of all nodes that it names. A note may speak of each in turn.
-  // Neither a value in quotes nor the key of an operation is a name.
+  // A violation applies to all nodes that it mentions; a note is matched sentence by sentence.
+  // Quoted values and operation keys are removed first, because they may look like node names.
   const text = caption.text
     .replace(/(?:process|client) \d+: .*? \(/g, '')
     .replace(/"(?:[^"\\]|\\.)*"/g, '');

@@ -1,4 +1,4 @@
-// Plays a run: moves the cursor from step to step, and rests at each caption while it is read.
+// Playback: advances the cursor step by step, and pauses at each caption for reading.
 import type { Cursor } from './cursor.ts';
 import { NOTABLE, type Play } from './run.ts';
 
@@ -9,7 +9,7 @@ const GLIDE = 220;
 const READING = 1200;
 const READING_A_LETTER = 45;
 
-// In the playground, a typical message flies so long, and time is at least so many times slower.
+// Playground: minimum on-screen duration of a typical message (ms), and minimum slowdown factor.
 const FLIGHT = 500;
 const SLOW_MOTION = 10;
 
@@ -19,7 +19,9 @@ const FASTEST = 4096;
 export class Player {
   playing = false;
   speed = 1;
-  /** How far the picture is from the cursor, in steps: behind it after a key, ahead in play. */
+  /**
+   * Animation offset from the cursor, in steps: negative after a key press, positive in playback.
+   */
   private offset = 0;
   private rest = 0; // milliseconds
   private drawnAt = 0;
@@ -41,7 +43,7 @@ export class Player {
     this.playing = false;
     this.offset = 0;
   }
-  /** The cursor has made one step, and the picture follows. */
+  /** Animates the step that the cursor has just taken. */
   glide(): void {
     this.offset = -1;
     this.drawnAt = performance.now();
@@ -50,7 +52,7 @@ export class Player {
     this.speed = Math.max(SLOWEST, Math.min(FASTEST, this.speed * by));
   }
 
-  /** Lets the time since the last frame pass. Returns whether the cursor has moved. */
+  /** Advances by the time since the last frame. Returns whether the cursor moved. */
   advance(cursor: Cursor): boolean {
     const { play } = cursor.run.head;
     const now = performance.now();
@@ -62,7 +64,7 @@ export class Player {
     return false;
   }
 
-  /** Virtual time passes evenly. On a fast network it slows down before each step. */
+  /** Advances virtual time at a steady rate, slowing before each step if the network is fast. */
   private flow(cursor: Cursor, { delay, end, open }: Play, time: number): boolean {
     const { run } = cursor;
     const usual = 1000 / SLOW_MOTION;

@@ -1,5 +1,5 @@
-// A run as the program wrote it (sim/page/columns.hpp): columns of numbers, looked up by event.
-// Events are numbered from 1.
+// A recorded run in the columnar format of sim/page/columns.hpp. Columns are typed arrays, which
+// keeps runs of a million events compact. Events are numbered from 1.
 import { inflated } from '../base/packing.ts';
 
 export interface Note {
@@ -27,19 +27,19 @@ export interface Lesson {
   place?: string; // "6 of 11"
   index: string;
   next?: { title: string; page: string };
-  playground?: string; // its page, if the gallery has one
+  playground?: string; // URL of the playground, if the gallery has one
   scenario?: string;
 }
 
 /** A run of the playground (sim/play/playground.cpp). Times are in microseconds. */
 export interface Play {
-  text: string; // of its scenario
-  open: boolean; // More time can pass.
+  text: string; // scenario JSON
+  open: boolean; // whether the run can be extended
   end: number;
-  delay: number; // of a typical message
-  whole: boolean; // Its nodes have files and members.
+  delay: number; // typical message latency
+  whole: boolean; // full nodes, with storage and membership changes
   founders: number;
-  /** What holds before each step of the script. */
+  /** The control settings in effect before each script step. */
   marks: { event: number; time: number; holds: boolean; chaos: boolean; by_hand: string[] }[];
 }
 
@@ -47,14 +47,14 @@ interface Head {
   format: string;
   events: number;
   nodes: number;
-  numbers?: number[]; // of the nodes in the lanes 1, 2, 3 ..., if they have others
-  live?: boolean; // of a real cluster, which goes on
+  numbers?: number[]; // node id of each lane, if the ids are not 1, 2, 3 ...
+  live?: boolean; // streamed from a running cluster
   begins?: number; // microseconds. A real cluster keeps only its newest events.
   story: string;
   lesson?: Lesson;
   play?: Play;
   acted_at?: number;
-  in_trial?: boolean; // It has failed on a copy of the cluster.
+  in_trial?: boolean; // The failure occurred in a probe on a copy of the cluster.
   store?: boolean; // The nodes are those of a user's store.
   housekeeping: string[];
   run: Outcome;
@@ -82,7 +82,7 @@ export const FAULT = 0x80; // a bit of `kind`
 export const [GRANTED, REFUSED, OPAQUE] = [1, 2, 3]; // in the column `answer`
 export const [NOTABLE, ROUTINE] = [0, 2]; // in the column `weight`
 
-/** The first place in `sorted`, between `from` and `to`, whose number is above `limit`. */
+/** The first index in [`from`, `to`) of `sorted` whose value exceeds `limit`. */
 export function after(sorted: Numbers, limit: number, from = 0, to = sorted.length): number {
   while (from < to) {
     const middle = (from + to) >>> 1;
@@ -100,10 +100,10 @@ function starts(sizes: number[]): number[] {
 
 export class Run {
   readonly time: Uint32Array | Float64Array; // microseconds since the run began
-  readonly cause: Uint32Array; // an event; 0: none
+  readonly cause: Uint32Array; // the causing event, or 0
   readonly node: Uint8Array;
   readonly kind: Uint8Array;
-  readonly peer: Uint8Array; // of a message: who sent it
+  readonly peer: Uint8Array; // the sender, for message events
   readonly message: Uint8Array;
   readonly rowStart: number[]; // by node
   readonly logStart: number[];
@@ -113,7 +113,7 @@ export class Run {
   readonly keyStart: number[];
   /** By node: the rows in which its role or term changes. */
   readonly turns: Uint32Array[] = [];
-  /** Events at which a node begins to lead, and those that are faults. */
+  /** Events at which a leader is elected, and fault events. */
   readonly elections: Uint32Array;
   readonly faults: Uint32Array;
   private readonly decoder = new TextDecoder();
@@ -129,7 +129,7 @@ export class Run {
       last += us[event];
       if (cause[event] !== 0) cause[event] = event - cause[event];
     }
-    // Most runs last less than 71 minutes, so their times fit into the column that was read.
+    // Runs under 71 minutes fit in 32-bit microseconds, so the deltas are summed in place.
     const time = last < 2 ** 32 ? us : new Float64Array(us.length);
     for (let event = 1, at = begins; event <= head.events; ++event) time[event] = at += us[event];
     this.time = time;
@@ -185,7 +185,7 @@ export class Run {
   get end(): number {
     return this.time[this.events];
   }
-  /** The page of an older release lacks some. */
+  /** Returns an empty column if the report is from an older release that lacks it. */
   column(name: string): Numbers {
     return this.columns[name] ?? new Uint8Array();
   }
@@ -201,7 +201,7 @@ export class Run {
   textOf(event: number): string {
     return this.textOfId(this.columns.text[event]);
   }
-  /** That text without what a user's program has printed, and those lines. */
+  /** Splits an event's text into its description and the output of a user's program. */
   partsOf(event: number): { text: string; printed: string } {
     const [text, ...lines] = this.textOf(event).split(/(?:^|; )prints: /);
     return { text, printed: lines.join('\n') };
@@ -232,13 +232,13 @@ export class Run {
 
 export class Unreadable extends Error {}
 
-/** The program writes each byte of a text as one character. */
+/** JSON reviver that decodes UTF-8: snowflk writes each byte as one character. */
 function fromBytes(_: string, value: unknown): unknown {
   if (typeof value !== 'string' || !/[\x80-\xff]/.test(value)) return value;
   return new TextDecoder().decode(Uint8Array.from(value, (letter) => letter.charCodeAt(0)));
 }
 
-/** Reads what the program wrote. Throws Unreadable with a sentence. */
+/** Parses a serialized run. Throws Unreadable with a message for the user. */
 export function readRun(bytes: ArrayBuffer): Run {
   const cut = 'The run in this file is cut off or damaged. Write the page again.';
   if (bytes.byteLength < 8) throw new Unreadable(cut);

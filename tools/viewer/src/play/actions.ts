@@ -1,4 +1,4 @@
-// What one can do to a node, an entry, a link or a message, as steps of a scenario.
+// The actions available on a node, entry, link or message, expressed as scenario steps.
 import type { Cursor } from '../model/cursor.ts';
 import { bestInformed, entriesAt, leaderAmong, nodesAt, type NodeState } from '../model/moment.ts';
 import type { Subject } from '../stage/cards.ts';
@@ -18,15 +18,15 @@ const action = (label: string, note: string, step: Step, applies = true): Action
   applies,
 });
 
-/** Cuts these links. If all of them are cut, it joins them. */
+/** Cuts these links, or heals them if all are already cut. */
 export function toggleLinks(states: NodeState[], links: [number, number][]): Action {
   const isCut = ([a, b]: number[]) =>
     states[a - 1].cutOffFrom.includes(b) && states[b - 1].cutOffFrom.includes(a);
   const names = links.map(([a, b]) => `${a}<->${b}`);
   const [[a, b]] = links;
-  const which = links.length === 1 ? `the link of n${a} and n${b}` : `${links.length} links`;
+  const which = links.length === 1 ? `the link between n${a} and n${b}` : `${links.length} links`;
   return links.every(isCut)
-    ? action('Join', `You join ${which}.`, { heal: names })
+    ? action('Heal', `You heal ${which}.`, { heal: names })
     : action('Cut', `You cut ${which}.`, { cut: names });
 }
 
@@ -38,7 +38,7 @@ function onProcess({ node, standing }: NodeState, hasLeases: boolean): Action[] 
     runs
       ? action('Crash', `You crash n${node}.`, { crash: node })
       : action('Restart', `You restart n${node}.`, { restart: node }),
-    action('Power off', `You cut the power of n${node}: what it has not synced is lost.`, {
+    action('Power off', `You cut the power of n${node}: unsynced writes are lost.`, {
       power_cut: node,
       unsynced: 'lost',
     }),
@@ -66,8 +66,8 @@ function onLinksOf(states: NodeState[], { node, cutOffFrom }: NodeState): Action
       others.some((other) => !cutOffFrom.includes(other)),
     ),
     action(
-      'Join all its links',
-      `You join the links of n${node}.`,
+      'Heal all its links',
+      `You heal the links of n${node}.`,
       { heal: node },
       cutOffFrom.length > 0 || !isReached,
     ),
@@ -78,7 +78,7 @@ function onLinksOf(states: NodeState[], { node, cutOffFrom }: NodeState): Action
   ];
 }
 
-/** Only commands and configurations have bytes of their own. */
+/** Only command and configuration entries have a payload to corrupt. */
 function canRot(
   { run, event }: Cursor,
   { node, first, durable }: NodeState,
@@ -89,8 +89,8 @@ function canRot(
 }
 
 function rot(cursor: Cursor, state: NodeState, entry: number): Action {
-  const note = `You flip a bit of entry ${entry} on the disk of n${state.node}. A start reads it.`;
-  return action('Rot a byte', note, { rot: state.node, entry }, canRot(cursor, state, entry));
+  const note = `You flip a bit of entry ${entry} on the disk of n${state.node}. A restart reads it.`;
+  return action('Corrupt a byte', note, { rot: state.node, entry }, canRot(cursor, state, entry));
 }
 
 function onDisk(cursor: Cursor, state: NodeState): Action[] {
@@ -99,7 +99,7 @@ function onDisk(cursor: Cursor, state: NodeState): Action[] {
   while (entry > state.first && !canRot(cursor, state, entry)) entry -= 1;
   return [
     work.includes('filled')
-      ? action('Free its disk', `The disk of n${node} has room again.`, { free: node })
+      ? action('Free its disk', `The disk of n${node} has free space again.`, { free: node })
       : action(
           'Fill its disk',
           `You fill the disk of n${node}. It can still use the files that it has.`,
@@ -133,8 +133,8 @@ function onMember(states: NodeState[], { node, standing }: NodeState): Action[] 
           isLed,
         )
       : action(
-          'Hand over to it',
-          `You ask the leader to hand over to n${node}.`,
+          'Make it leader',
+          `You ask the leader to transfer leadership to n${node}.`,
           { transfer: node },
           isLed && leader.node !== node && standing !== 'down' && voters.includes(node),
         ),
@@ -151,7 +151,7 @@ function onLink(states: NodeState[], a: number, b: number): Action[] {
   const oneWay = (from: number, to: number) => {
     const [link, way] = [`${from}->${to}`, `n${from} → n${to}`];
     return states[from - 1].cutOffFrom.includes(to)
-      ? action(`Join ${way}`, `You join ${way}.`, { heal: link })
+      ? action(`Heal ${way}`, `You heal ${way}.`, { heal: link })
       : action(`Cut ${way}`, `You cut ${way}.`, { cut: link });
   };
   const both = toggleLinks(states, [[a, b]]);
@@ -216,7 +216,7 @@ export function actionsOn(subject: Subject, cursor: Cursor, stage: Stage): Actio
   ];
 }
 
-/** Words are separated by spaces. Quotes keep a word together. */
+/** Parses a command line, with quoting, into a step that sends it to node `to`. */
 export function command(line: string, to: number): Step[] {
   const words = [...line.matchAll(/"([^"]*)"|'([^']*)'|(\S+)/g)].map(
     (found) => found[1] ?? found[2] ?? found[3],

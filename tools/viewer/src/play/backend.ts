@@ -1,4 +1,4 @@
-// The page's end of the worker. It takes one task at a time, and can be stopped.
+// Client for the simulator's web worker. It runs one task at a time, which can be cancelled.
 import { readRun, type Run } from '../model/run.ts';
 import { mistakeIn } from './setups.ts';
 import type { Result, Task } from './worker.ts';
@@ -40,7 +40,7 @@ export class Backend {
     return readRun((await this.ask(task)).run ?? new ArrayBuffer(0));
   }
 
-  /** The task fails with this sentence. The next one starts a new worker. */
+  /** Kills the worker and rejects its task with this message. The next task starts a new worker. */
   stop(sentence: string): void {
     this.worker?.terminate();
     this.worker = undefined;

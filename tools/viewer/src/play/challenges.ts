@@ -1,4 +1,4 @@
-// Tasks with a goal that the page checks.
+// Playground exercises whose goals are checked automatically.
 import { leaderAmong, nodesAt } from '../model/moment.ts';
 import type { Run } from '../model/run.ts';
 import { cluster, type Scenario } from './setups.ts';
@@ -7,7 +7,7 @@ export interface Challenge {
   title: string;
   goal: string;
   hint: string;
-  /** What one has learned. */
+  /** The takeaway shown once it is solved. */
   moral: string;
   scenario: Scenario;
   /** The first event at which the goal is reached. */
@@ -55,7 +55,7 @@ export const CHALLENGES: Challenge[] = [
   {
     title: 'The shorter log wins',
     goal: 'Elect a node whose log is shorter than that of another node.',
-    hint: 'Pause. Cut the leader off, and send it a SET that it cannot pass on. Then play.',
+    hint: 'Pause. Cut the leader off, and send it a SET that it cannot replicate. Then play.',
     moral: 'A leader needs all committed entries, and no others.',
     scenario: cluster('core', 3, 1),
     reachedAt: (run) =>
@@ -66,25 +66,25 @@ export const CHALLENGES: Challenge[] = [
   },
   {
     title: 'Break the real core',
-    goal: 'Make a node lose what it has promised to keep.',
+    goal: 'Make a node lose data that it has acknowledged.',
     hint:
       'Let the disk of a follower lie, and write. Then cut the power of that node, and ' +
       'restart it.',
-    moral: 'Raft relies on syncs. No protocol keeps a promise that the disk breaks.',
+    moral: 'Raft relies on fsync. It cannot be durable on a disk that drops synced writes.',
     scenario: cluster('core', 3, 1),
     reachedAt: brokenAt,
   },
   {
     title: 'Figure 8',
     goal:
-      'This Raft commits entries of old terms by counting copies. Make it lose one. Timers ' +
-      'fire only by your hand.',
+      'This Raft commits entries of old terms by counting replicas. Make it lose one. Timers ' +
+      'fire only when you trigger them.',
     hint:
       'Give the leader an entry that only it has. Do the same with a second leader, and ' +
       'leave that one cut off. Elect the first again, so that it commits its entry. Then ' +
       'elect the second.',
-    moral: 'So a leader counts copies only for an entry of its own term.',
-    // The wrong commit itself would end the run before anything is lost.
+    moral: 'So a leader counts replicas only for an entry of its own term.',
+    // Ignore the unsafe commit itself, or the run would fail before an entry is lost.
     scenario: { ...withTimersHeld(cluster('commit', 3, 1)), waive: ['commit_restriction'] },
     reachedAt: brokenAt,
   },

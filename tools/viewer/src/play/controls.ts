@@ -11,7 +11,7 @@ import { CODES, type Step } from './setups.ts';
 
 export interface Orders {
   act(steps: Step[]): void;
-  /** 0: free play. */
+  /** Starts a challenge, or free play for 0. */
   challenge(number: number): void;
   find(): void;
   listMessages(): void;
@@ -50,14 +50,14 @@ export class Controls {
   });
   private readonly to = select('Node that gets the command', []);
   private readonly answer = element('p', { id: 'answer' });
-  private readonly heal = button('Join all links', () =>
-    this.orders.act([{ note: 'You join all links.', heal: 'all' }]),
+  private readonly heal = button('Heal all links', () =>
+    this.orders.act([{ note: 'You heal all links.', heal: 'all' }]),
   );
   private readonly add = button('Add a member', () => this.addMember());
   private readonly switches = {
     chaos: this.toggle('Random faults', (on) => [
       {
-        note: on ? 'Random faults come now.' : 'No new random fault comes.',
+        note: on ? 'Random faults are on.' : 'Random faults are off.',
         chaos: on ? '700ms' : '0s',
       },
     ]),
@@ -69,7 +69,9 @@ export class Controls {
     ]),
     messages: this.toggle('Hold messages', (on) => [
       {
-        note: on ? 'New messages wait until you deliver them.' : 'All messages go on.',
+        note: on
+          ? 'New messages wait until you deliver them.'
+          : 'Messages are delivered automatically.',
         by_hand: this.byHand(this.mark?.by_hand.includes('timers'), on),
       },
       ...(on ? [] : [{ release: 'any', optional: true }]),
@@ -82,7 +84,7 @@ export class Controls {
     line(
       this.size,
       button('Find it for me', () => this.orders.find(), {
-        title: 'Try random runs until one breaks a rule',
+        title: 'Try random runs until one violates a property',
       }),
     ),
   );

@@ -11,7 +11,7 @@ const INVITATION =
   'Click a node or a message to act on it. Draw across links to cut them. Drag the ' +
   'slider to go back in time.';
 
-/** 0: there is none yet. */
+/** The event of the latest client response, or 0 if there is none. */
 export function lastAnswer({ run, event }: Cursor): number {
   const returned = run.column('call_returned') as Uint32Array;
   return returned.reduce((last, at) => (at <= event ? Math.max(last, at) : last), 0);
@@ -24,7 +24,7 @@ export function headlineAt(cursor: Cursor): string {
     .slice(0, moment.notes - 1)
     .filter(({ kind }) => kind !== 'remark')
     .at(-1);
-  // A full disk refuses an operation again and again.
+  // Skip disk errors, which a full disk produces continuously.
   const faults = run.faults.filter((each) => run.kindOf(each) !== 'disk_op_finished');
   const [election, fault, answer] = [lastOf(run.elections), lastOf(faults), lastAnswer(cursor)];
   const newest = Math.max(election, fault, answer);

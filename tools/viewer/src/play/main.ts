@@ -1,11 +1,11 @@
-// Starts the playground, with the run of its link, or the scenario in its file, or a new cluster.
+// Entry point of the playground. Opens the scenario from the URL or the file, or a new cluster.
 import { complain, onFile, takeText } from '../app/start.ts';
 import { inflated } from '../base/packing.ts';
 import { Backend } from './backend.ts';
 import { CHALLENGES } from './challenges.ts';
 import { Playground, type Opening } from './playground.ts';
 
-const BYTES_MAX = 4 << 20; // as for any scenario
+const BYTES_MAX = 4 << 20; // the general limit for scenario files
 
 async function textIn(packed: string): Promise<string> {
   try {
@@ -31,13 +31,12 @@ async function readLink(said: URLSearchParams): Promise<Opening> {
 }
 
 async function readFile(file: File): Promise<Opening> {
-  if (file.size > BYTES_MAX)
-    throw new Error(`${file.name} has more than 4 MiB, so it is no scenario`);
+  if (file.size > BYTES_MAX) throw new Error(`${file.name} exceeds the 4 MiB limit for scenarios`);
   const bytes = await file.arrayBuffer();
   try {
     return { text: new TextDecoder('utf-8', { fatal: true }).decode(bytes) };
   } catch {
-    throw new Error(`${file.name} is no text in UTF-8`);
+    throw new Error(`${file.name} is not valid UTF-8`);
   }
 }
 

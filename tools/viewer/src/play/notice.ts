@@ -1,7 +1,7 @@
-// A line over the page: an error, or what the simulator works on, with a button that stops it.
+// A notification bar for errors, and for simulator progress with a Stop button.
 import { button, element, setText } from '../base/dom.ts';
 
-const PATIENCE = 400; // milliseconds; shorter work does not show
+const PATIENCE = 400; // milliseconds before progress is shown
 const LETTERS_MAX = 500;
 
 export class Notice {
@@ -32,16 +32,13 @@ export class Notice {
 
   /** Shows the error of `work`, if it fails. Returns whether it has succeeded. */
   async during(work: () => Promise<void>): Promise<boolean> {
-    const timer = setTimeout(
-      () => this.place.hidden && this.say('The simulator runs ...', true),
-      PATIENCE,
-    );
+    const timer = setTimeout(() => this.place.hidden && this.say('Simulating ...', true), PATIENCE);
     try {
       await work();
       if (this.works) this.hide();
       return true;
     } catch (error) {
-      this.say(`Not done: ${(error as Error).message}.`);
+      this.say(`Failed: ${(error as Error).message}.`);
       return false;
     } finally {
       clearTimeout(timer);

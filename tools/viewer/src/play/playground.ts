@@ -16,16 +16,16 @@ import { cluster, codeIn, programOf, randomWorld, type Step } from './setups.ts'
 
 /** More time is simulated when the cursor is this near to the end, in microseconds. */
 const NEAR_END = 1_000_000;
-/** A failure that was found plays from so many steps before its end. */
+/** Playback of a discovered failure starts this many steps before it. */
 const RUN_UP = 12;
 const FILE = 'playground.json';
 
 export interface Opening {
   text: string;
   challenge?: number;
-  /** Where the cursor stands. */
+  /** The initial cursor time. */
   time?: number;
-  /** The moment of a lesson at which its script ends: event, notes and time. */
+  /** Where the user takes over from a lesson's script: [event, notes, time]. */
   take?: number[];
 }
 
@@ -33,9 +33,9 @@ export class Playground implements Guide, Orders {
   private viewer!: Viewer;
   private readonly controls = new Controls(this);
   private readonly notice = new Notice(() => this.backend.stop('you have stopped the simulator'));
-  /** The end of all tasks so far. They run one after another. */
+  /** The tail of the task queue. Tasks run sequentially. */
   private queue: Promise<unknown> = Promise.resolve();
-  private orders = 0; // of the user, that have not ended
+  private orders = 0; // user requests in flight
   private extends = false;
   private link = '';
   private goal = 0;
@@ -56,7 +56,7 @@ export class Playground implements Guide, Orders {
   private async order(work: () => Promise<void>): Promise<void> {
     if (this.orders++ === 0) this.notice.hide();
     const hasSucceeded = await this.enqueue(work);
-    // The error stays over an ordinary cluster.
+    // If the first load fails, show a default cluster under the error message.
     if (!hasSucceeded && !this.viewer) await this.enqueue(() => this.begin(0));
     this.orders -= 1;
   }
@@ -84,14 +84,14 @@ export class Playground implements Guide, Orders {
       const world = randomWorld(this.controls.code.value);
       let tried = { seed: 0, fails: false };
       while (!tried.fails) {
-        this.notice.say(`${tried.seed} random runs have broken no rule so far.`, true);
+        this.notice.say(`${tried.seed} random runs have passed so far.`, true);
         const task = { kind: 'find', text: JSON.stringify(world), seed: tried.seed + 1 } as const;
         tried = (await this.backend.ask(task)).tried ?? tried;
       }
       await this.show({ text: JSON.stringify({ ...world, seed: tried.seed }) });
       this.viewer.step(-RUN_UP);
       this.viewer.togglePlay();
-      this.viewer.say(`Seed ${tried.seed} breaks a rule.`);
+      this.viewer.say(`Seed ${tried.seed} violates a property.`);
     });
   }
 
@@ -158,8 +158,10 @@ export class Playground implements Guide, Orders {
       await this.study(run);
       const { acted_at: actedAt = 0 } = run.head;
       this.viewer.goOnWith(run, actedAt);
-      const idle = this.viewer.player.playing ? '' : 'Time stands still until you press Play.';
-      this.viewer.say(actedAt + 1 < time ? 'The action comes where the script has ended.' : idle);
+      const idle = this.viewer.player.playing ? '' : 'Paused until you press Play.';
+      this.viewer.say(
+        actedAt + 1 < time ? 'The action was applied at the end of the script.' : idle,
+      );
     });
   }
 
@@ -181,7 +183,7 @@ export class Playground implements Guide, Orders {
     element('a', { href, download: FILE }).click();
     URL.revokeObjectURL(href);
     this.notice.say(
-      `This gives the digest ${digest} too: ${programOf(codeIn(text))} sim run ${FILE}`,
+      `To reproduce this run (digest ${digest}): ${programOf(codeIn(text))} sim run ${FILE}`,
     );
   }
 

@@ -1,6 +1,6 @@
 // The clusters that the playground offers, as scenarios.
 
-/** Those of examples/my_raft.cpp. */
+/** The bugs that can be enabled in examples/my_raft.cpp. */
 const MISTAKES: Record<string, string> = {
   timer: 'heartbeats reset no timer',
   vote: 'a vote is not stored',
@@ -12,7 +12,7 @@ const MISTAKES: Record<string, string> = {
   match: 'matchIndex is kept',
 };
 
-/** What the nodes can run. */
+/** The implementations that the nodes can run. */
 export const CODES: Record<string, string> = {
   core: 'The real core',
   leases: 'The real core, with leases',
@@ -22,7 +22,7 @@ export const CODES: Record<string, string> = {
 };
 
 const SPARE_NODES = 2;
-// Messages are slow, so that one can follow them and the timers at the same speed.
+// High latency lets messages and timers be followed at the same playback speed.
 const NETWORK = { delay_min: '40ms', delay_mean: '10ms' };
 const TIMES = {
   election_timeout_min: '500ms',
@@ -49,7 +49,7 @@ function headOf(code: string) {
   return { form: 2, story, ...(isExample(code) ? { program } : { release: 'current' }) };
 }
 
-/** The simulator explains what is wrong with a text that is no JSON. */
+/** Ignores invalid JSON, because the simulator reports it with a better message. */
 function fileOf(text: string): Partial<Scenario> {
   try {
     return JSON.parse(text) ?? {};
@@ -58,7 +58,7 @@ function fileOf(text: string): Partial<Scenario> {
   }
 }
 
-/** Empty: the example without a mistake. Nothing: the real core. */
+/** The example Raft's enabled bug, '' for none, or undefined if the scenario uses the real core. */
 export function mistakeIn(text: string): string | undefined {
   const { program } = fileOf(text);
   if (program === undefined) return undefined;
@@ -96,7 +96,7 @@ export function cluster(code: string, nodes: number, seed: number): Scenario {
   };
 }
 
-/** Each seed gives it other faults. */
+/** A scenario whose faults vary with the seed. */
 export function randomWorld(code: string): Record<string, unknown> {
   if (isExample(code)) return { ...headOf(code), swarm: true, nodes_min: 3, nodes_max: 5 };
   if (code !== 'lies') return { ...headOf(code), swarm: true };

@@ -13,11 +13,11 @@ interface Exports {
   judge(seed: number): number;
 }
 
-/** The simulator has refused its input, and can go on. After any other error it cannot. */
+/** The simulator rejected its input but is still usable. Any other error is fatal to it. */
 export class Refusal extends Error {}
 
 const U32_MAX = 2 ** 32 - 1;
-const BAD_DESCRIPTOR = 8; // an error of WASI
+const BAD_DESCRIPTOR = 8; // WASI's EBADF
 
 export class Simulator {
   private readonly code: Exports;

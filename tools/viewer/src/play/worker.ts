@@ -1,4 +1,4 @@
-// Runs the simulator beside the page. Its first message is the WebAssembly, and each other a task.
+// The simulator's web worker. The first message is the WebAssembly binary; the rest are tasks.
 import { Refusal, Simulator } from './simulator.ts';
 
 export type Task = { text: string; mistake?: string } & (
@@ -8,7 +8,7 @@ export type Task = { text: string; mistake?: string } & (
 );
 export interface Result {
   run?: ArrayBuffer;
-  /** Of a search: the last seed that it has tried. */
+  /** For a search, the last seed tried. */
   tried?: { seed: number; fails: boolean };
   error?: string;
   memory?: number; // bytes

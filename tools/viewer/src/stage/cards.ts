@@ -1,4 +1,4 @@
-// The fields of a node, a message, an entry or a link, as a click shows them.
+// The details shown when the user clicks a node, message, entry or link.
 import { secondsOf } from '../base/dom.ts';
 import type { Cursor } from '../model/cursor.ts';
 import {
@@ -30,7 +30,7 @@ const FILES_MAX = 6;
 /** "until 1.250 s"; empty: the node has no lease at `time`. */
 export function leaseOf({ lease, standing }: NodeState, time: number): string {
   if (lease * 1000 <= time || standing === 'down') return '';
-  return lease === 2 ** 32 - 1 ? 'without an end' : `until ${(lease / 1000).toFixed(3)} s`;
+  return lease === 2 ** 32 - 1 ? 'without expiry' : `until ${(lease / 1000).toFixed(3)} s`;
 }
 
 /** "n1 → n2" */
@@ -49,7 +49,7 @@ function ofNode({ run, moment, time }: Cursor, state: NodeState): Facts {
     const { label, fields } = shownBy(run, state, moment.event);
     return {
       title: run.nameOf(node),
-      fields: [['state', label], ...fields, ['does not reach', names(state.cutOffFrom)]],
+      fields: [['state', label], ...fields, ['cannot reach', names(state.cutOffFrom)]],
     };
   }
   const runs = first > 0 && standing !== 'down';
@@ -67,7 +67,7 @@ function ofNode({ run, moment, time }: Cursor, state: NodeState): Facts {
         hasJustJoined(run, state) ? 'nobody: it has joined in this term' : names([state.vote]),
       ],
       ['follows', runs && state.leader !== node && names([state.leader])],
-      ['has votes of', runs && names(state.votes)],
+      ['votes from', runs && names(state.votes)],
       [state.outgoing.length > 0 ? 'new voters' : 'voters', names(state.voters)],
       ['old voters', names(state.outgoing)],
       ['learners', names(state.learners)],
@@ -78,10 +78,10 @@ function ofNode({ run, moment, time }: Cursor, state: NodeState): Facts {
       ],
       ['snapshot', state.snapshot > 0 && `up to entry ${state.snapshot}`],
       ['members', progress.join('\n')],
-      ['hands over to', runs && names([state.transferee])],
+      ['transfer to', runs && names([state.transferee])],
       ['lease', leaseOf(state, time)],
       ['keys', runs && (keys || state.keys)],
-      ['does not reach', names(state.cutOffFrom)],
+      ['cannot reach', names(state.cutOffFrom)],
       ['files', files.length > FILES_MAX ? files.length : files.join(', ')],
     ],
   };
@@ -114,15 +114,15 @@ function ofMessage(run: Run, flight: Flight): Facts {
   return {
     title: name.replaceAll('_', ' '),
     fields: [
-      ['way', wayOf(run, flight)],
-      ['says', text],
+      ['route', wayOf(run, flight)],
+      ['content', text],
       ['sent at', sent > 0 && !run.head.live && secondsOf(run.time[sent])],
-      ['state', kind === 'lost' ? 'lost' : kind === 'held' ? 'delayed' : 'under way'],
+      ['state', kind === 'lost' ? 'lost' : kind === 'held' ? 'delayed' : 'in flight'],
     ],
   };
 }
 
-/** Nothing if the subject is not there at the cursor. */
+/** Returns undefined if the subject does not exist at the cursor. */
 export function factsOf(cursor: Cursor, subject: Subject): Facts | undefined {
   const { run } = cursor;
   if (subject.kind === 'message') return ofMessage(run, subject.flight);
@@ -137,7 +137,7 @@ export function factsOf(cursor: Cursor, subject: Subject): Facts | undefined {
     states[from - 1]?.cutOffFrom.includes(to) ? 'cut' : 'open',
   ];
   return {
-    title: `link of ${run.nameOf(node)} and ${run.nameOf(other)}`,
+    title: `link between ${run.nameOf(node)} and ${run.nameOf(other)}`,
     fields: [field(node, other), field(other, node)],
   };
 }

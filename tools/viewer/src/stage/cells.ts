@@ -1,4 +1,4 @@
-// Which entries of the logs show, and how wide their cells are.
+// Chooses the visible range of log entries and the widths of their cells.
 import { contextOf } from '../base/dom.ts';
 import type { NodeState } from '../model/moment.ts';
 import type { Marks } from '../model/notes.ts';
@@ -9,18 +9,18 @@ export interface Span {
   last: number;
 }
 
-/** A longer log shows more entries, and no commands. */
+/** Logs longer than this omit command text, to fit more entries. */
 const SHORT_LOG = 14;
 
 export class Cells {
-  /** The most that show at a time. */
+  /** The maximum number of visible cells. */
   readonly count: number;
-  /** Of all that show, in pixels. */
+  /** The total width of the visible cells, in pixels. */
   readonly room: number;
   readonly hasCommands: boolean;
   readonly isRoomy: boolean;
   private readonly least: number;
-  /** By index: what its longest command needs, with the gap. */
+  /** For each log index, the width of its longest command plus padding. */
   private readonly widths: number[] = [];
 
   constructor(run: Run, nodes: number, place: HTMLElement) {
@@ -71,7 +71,7 @@ export class Cells {
     const end = 1 + Math.max(0, ...logs.map((log) => log.last));
     let first = end;
     while (fits(first - 1, end)) first -= 1;
-    // A long command need not leave room for the next entry.
+    // Drop the trailing empty cell if that lets another command fit.
     if (this.hasCommands && fits(first - 1, end - 1)) first -= 1;
     const named = Math.min(...marks.entries.map((entry) => entry.first));
     first = Math.max(1, Math.min(first, named - ((end - first + 1) >> 2)));

@@ -1,8 +1,8 @@
-// The keys and files of a node, and its work on them, as a few short labels.
+// Short labels for a node's keys, files and background tasks.
 import { element } from '../base/dom.ts';
 import type { FileState, KeyState, NodeState } from '../model/moment.ts';
 
-/** The beginning of a file's name, and what the stage calls such files. */
+/** Maps a file name prefix to its display name. */
 const KINDS: Record<string, string> = { merged: 'merged', seg: 'segment', hint: 'hint' };
 const NAMED_MAX = 2; // files of one kind; more are only counted
 
@@ -15,7 +15,7 @@ const WORK: Record<string, string> = {
   filled: 'disk full',
   lies: 'disk lies',
 };
-const KEY_LETTERS_MAX = 40; // More keys are only counted, and a click on the node shows them.
+const KEY_LETTERS_MAX = 40; // Beyond this length, only the number of keys is shown.
 
 /** "lock = a, until 3.2 s" */
 export function keyText({ name, value, deadline }: KeyState): string {

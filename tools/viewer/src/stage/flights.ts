@@ -1,4 +1,4 @@
-// The messages that are under way at a place of a run.
+// Computes the messages in flight at a point in a run.
 import type { Cursor } from '../model/cursor.ts';
 import { nodesAt } from '../model/moment.ts';
 import { after, ROUTINE, type Play, type Run } from '../model/run.ts';
@@ -7,27 +7,27 @@ import { messageIn, type Looks } from './looks.ts';
 export interface Flight extends Looks {
   from: number; // a node; 0: a client
   to: number;
-  share: number; // of its way, from 0 to 1
+  share: number; // progress along its route, from 0 to 1
   name: string;
   text: string;
-  sent: number; // an event; 0: a script has sent it
+  sent: number; // the sending event, or 0 if a script sent it
 }
 
 const FLIGHTS_MAX = 48;
-const LOOK_AHEAD = 3000; // events. A message that arrives later shows only on its last part.
-const LOST_STEPS = 2; // how long a lost message shows
+const LOOK_AHEAD = 3000; // events; a message that arrives later is not drawn yet
+const LOST_STEPS = 2; // how long a lost message stays visible
 const LOST_AT = 0.42;
 
-/** Measures the way of a message: in steps, or in the playground in time. */
+/** The scale on which message progress is measured: steps, or time in the playground. */
 interface Scale {
   now: number;
-  /** No message arrives in the picture before this event. */
+  /** The earliest arrival event to draw. */
   first: number;
   ofEvent(event: number): number;
   ofTime(time: number): number;
-  /** When the request has left that a script gives with this event. */
+  /** The departure point of a scripted request that arrives at this event. */
   ofRequest(event: number): number;
-  /** A slower message waits at the end of its way. */
+  /** The maximum travel time drawn. A slower message waits at its destination. */
   longest: number;
   lostFor: number;
 }
@@ -66,7 +66,7 @@ function shareOf({ now, longest }: Scale, begin: number, end: number): number {
 
 const short = (text: string) => (text.length > 28 ? `${text.slice(0, 27)}…` : text);
 
-/** The message, request or reply that arrives with `event`, at the beginning of its way. */
+/** The message, request or reply that arrives at `event`, positioned at its sender. */
 export function arrivalAt(run: Run, event: number): Flight | undefined {
   const [to, peer, kind, sent] = [
     run.node[event],
@@ -76,7 +76,7 @@ export function arrivalAt(run: Run, event: number): Flight | undefined {
   ];
   if (peer !== 0) return { from: peer, to, share: 0, sent, ...messageIn(run, '', event) };
   if (kind === 'request_arrived') {
-    // What the node does follows in small letters.
+    // Strip the node's reaction, which follows in lower case.
     const [text] = run.textOf(event).split(/; (?=[a-z])/);
     return {
       from: 0,
@@ -138,7 +138,7 @@ const marked = (flight: Flight, kind: 'lost' | 'held', share: number): Flight =>
   label: `${kind === 'held' ? 'delayed' : 'lost'}: ${flight.label}`,
 });
 
-/** A message that never arrives flies like any other, until it is lost. */
+/** Messages that never arrive. They are drawn normally until the point where they are lost. */
 function notArriving(cursor: Cursor, scale: Scale): Flight[] {
   const { run } = cursor;
   const [events, lasts, fates, remains] = ['event', 'us', 'fate', 'remains'].map((name) =>
@@ -151,7 +151,7 @@ function notArriving(cursor: Cursor, scale: Scale): Flight[] {
     const begin = scale.ofEvent(events[at]);
     if (begin > scale.now) break;
     const end = lasts[at] === 0 ? begin : scale.ofTime(run.time[events[at]] + lasts[at]);
-    // A recorded schedule holds hundreds, so they show only for a moment.
+    // A recorded schedule delays hundreds of messages, so show each only briefly.
     if (run.head.fates[fates[at]] === 'held' && !run.head.play) {
       const age = scale.now - begin;
       if (age <= LOST_STEPS)
@@ -169,7 +169,7 @@ function notArriving(cursor: Cursor, scale: Scale): Flight[] {
   return flights;
 }
 
-/** Those that a script holds stand in a row on their link, the oldest in front. */
+/** Messages held by the script, queued on their link with the oldest in front. */
 function waiting({ run, moment }: Cursor, shows: (flight: Flight) => boolean): Flight[] {
   const hasCome = (end: string, at: number) => {
     const event = run.column(`wait_${end}`)[at];
@@ -189,12 +189,14 @@ function waiting({ run, moment }: Cursor, shows: (flight: Flight) => boolean): F
   });
 }
 
-/** Whether one step has sent both, with the same type and to the same node. */
+/** Whether both messages have the same sending event, type and destination. */
 export function areTwins(one: Flight, other: Flight): boolean {
   return one.sent === other.sent && one.to === other.to && one.name === other.name;
 }
 
-/** `place`: among the steps of the cursor. The flight that arrives next comes first. */
+/**
+ * `place` is a fractional index into the cursor's steps. The next message to arrive comes first.
+ */
 export function flightsAt(cursor: Cursor, place: number, withRoutine: boolean): Flight[] {
   const { play, housekeeping } = cursor.run.head;
   const scale = play ? inTime(cursor, play) : inSteps(cursor, place);
@@ -211,7 +213,7 @@ export function flightsAt(cursor: Cursor, place: number, withRoutine: boolean): 
 
 const LIVE_FLIGHT = 700; // milliseconds
 
-/** The messages of a real cluster arrive too quickly to be seen, so they fly in slow motion. */
+/** Animates a live cluster's messages in slow motion, since they are too fast to see. */
 export class LiveFlights {
   private flights: { flight: Flight; begins: number }[] = [];
 
@@ -233,7 +235,7 @@ export class LiveFlights {
     return this.flights.length > 0;
   }
 
-  /** `still`: they stand in the middle of their way. */
+  /** With `still` (reduced motion), messages are drawn at the midpoint of their route. */
   now(still: boolean): Flight[] {
     const now = performance.now();
     this.flights = this.flights.filter(({ begins }) => now < begins + LIVE_FLIGHT);

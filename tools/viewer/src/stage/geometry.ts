@@ -1,21 +1,21 @@
-// Where the nodes of the ring stand, and what is free for labels.
+// Geometry for the ring layout and for label placement.
 export interface Point {
   x: number;
   y: number;
 }
 export interface Box extends Point {
-  width: number; // around the point
+  width: number; // centred on the point
   height: number;
 }
 
 export interface Layout {
-  /** By node; the first is the place of the clients. */
+  /** Indexed by node. Index 0 is the clients' position. */
   places: Point[];
   size: number; // the diameter of a node, with its timer
   client: Box;
 }
 
-/** The nodes stand on an ellipse that fills the room. n1 is at the top. */
+/** Places the nodes on an ellipse that fills the area, with n1 at the top. */
 export function layOut(nodes: number, width: number, height: number): Layout {
   const share = nodes <= 3 ? 0.4 : nodes <= 5 ? 0.33 : nodes <= 7 ? 0.27 : 0.22;
   const size = Math.min(height * share, width * share * 0.88);
@@ -65,13 +65,13 @@ export function crosses(a: Point, b: Point, c: Point, d: Point): boolean {
   return turnsLeft(a, b, c) !== turnsLeft(a, b, d) && turnsLeft(c, d, a) !== turnsLeft(c, d, b);
 }
 
-/** The way from one place to another. Both directions of a link lie side by side. */
+/** A straight route between two points, offset so that the two directions do not overlap. */
 export class Way {
   readonly along: Point; // of length 1
   readonly right: Point;
   private readonly length: number;
 
-  /** `ends`: how far from each place the way ends. */
+  /** `ends` is the gap left at each endpoint. */
   constructor(
     private readonly from: Point,
     to: Point,

@@ -1,4 +1,4 @@
-// The logs of all nodes, entry under entry, and the files of each.
+// The table of all nodes' logs, aligned by index, with each node's files.
 import { colourOfTerm } from '../base/colours.ts';
 import { element, setText } from '../base/dom.ts';
 import {
@@ -19,8 +19,9 @@ import { Cells, type Span } from './cells.ts';
 import { fileChips } from './files.ts';
 
 /**
- * A sentence that names no node means the leader's entry, and a failure all entries at that index.
- * `differs`: the leader has another entry there.
+ * Whether to highlight an entry. A note that names no node refers to the leader's entry, and a
+ * violation to all entries at that index. `differs` is set if the leader has a different entry
+ * there.
  */
 function isMarked(marks: Marks, log: NodeState, index: number, differs = false): boolean {
   const isMeant = (nodes: number[]) => marks.broken || (nodes.length === 0 && !differs);
@@ -52,10 +53,10 @@ function setClasses(place: HTMLElement, ...names: (string | false)[]): void {
   if (place.className !== all) place.className = all;
 }
 
-/** Its elements last, because new ones would take longer to lay out than a frame has. */
+/** One node's row. Elements are reused, because laying out new ones takes longer than a frame. */
 class Row {
   private readonly name = element('b');
-  /** Stands for the entries that only the snapshot has, or for a log that ends before the span. */
+  /** A placeholder for compacted entries, or for a log that ends before the visible range. */
   private readonly block = element('span');
   private readonly cells: HTMLElement[];
   private readonly progress = element('span', { class: 'progress' });
@@ -179,7 +180,7 @@ export class Logs {
     const leader = leaderAmong(states);
     const progress = progressAt(run, leader, moment.event);
     const leaders = leader ? entriesIn(run, moment, span, leader) : [];
-    // Long numbers need the room of two cells.
+    // Five-digit indexes need two cells.
     const every = span.last > 9999 ? 2 : 1;
     for (const [at, place] of this.indexes.entries()) {
       place.hidden = span.first + at > span.last;

@@ -1,4 +1,4 @@
-// What the stage calls a message, and which colour it gives it.
+// The label and colour of each kind of message.
 import { GRANTED, OPAQUE, REFUSED, type Run } from '../model/run.ts';
 
 export interface Looks {
@@ -45,12 +45,12 @@ function looksOf(name: string, answer: number, entries: number): Looks {
 export function messageIn(run: Run, table: '' | 'lost_' | 'wait_', at: number) {
   const number = (name: string) => run.column(table + name)[at];
   const name = run.head.messages[number('message')] || 'message';
-  // The text of an event goes on with what the receiver does.
+  // An event's text continues with the receiver's reaction, which is stripped here.
   const whole = run.textOfId(number('text'));
   const text = table === '' && !whole.startsWith('prints: ') ? whole.split('; ')[0] : whole;
   let [answer, entries] = [number('answer'), number('entries')];
   if (answer === OPAQUE && run.head.play) {
-    // This is the Raft of examples/my_raft.cpp, so its texts are known.
+    // The playground runs examples/my_raft.cpp, whose message format is known.
     answer = text.endsWith('yes') ? GRANTED : text.endsWith('no') ? REFUSED : 0;
     entries = Number(/entries: (\d+)/.exec(text)?.[1] ?? 0);
   }

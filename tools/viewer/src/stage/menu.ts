@@ -1,5 +1,5 @@
-// A popover with the fields of what was clicked, and the actions on it. Each button keeps its place
-// and its focus while the subject changes: one that does not apply is only marked as disabled.
+// A popover with details and actions for the clicked item. Unavailable actions are disabled, not
+// removed, so buttons keep their position and focus as the state changes.
 import { button, byId, element, setText } from '../base/dom.ts';
 
 export interface Offer {
@@ -9,7 +9,7 @@ export interface Offer {
 }
 export interface Card {
   title: string;
-  /** A field without a value does not show. */
+  /** Fields without a value are hidden. */
   fields: [name: string, value: string | number | false][];
   offers: Offer[];
   address?: string;
@@ -34,7 +34,7 @@ export class Menu {
   );
 
   constructor() {
-    // The keys of the page are not meant while a menu is open. The browser handles Escape.
+    // Suppress global shortcuts while the menu is open. The browser handles Escape.
     // A closed menu can keep the focus until the next frame.
     this.place.addEventListener('keydown', (event) => {
       if (this.isOpen) event.stopPropagation();
@@ -45,7 +45,7 @@ export class Menu {
     return this.place.matches(':popover-open');
   }
 
-  /** `read` is asked at each update. If it returns nothing, the menu closes. */
+  /** `read` is called on each update. The menu closes if it returns undefined. */
   open(read: () => Card | undefined, at: DOMRect): void {
     this.place.hidePopover();
     this.read = read;
@@ -96,7 +96,7 @@ export class Menu {
   private act(at: number): void {
     const { act, applies } = this.offers[at];
     if (!applies) return;
-    this.place.hidePopover(); // It would hide what happens. The focus returns to where it was.
+    this.place.hidePopover(); // Uncover the diagram. This also restores the focus.
     act();
   }
 }

@@ -1,4 +1,4 @@
-// What a mouse or a finger does on the stage: it chooses something, or draws across links.
+// Mouse and touch input: click to select, or drag across links to cut them.
 import { byId } from '../base/dom.ts';
 import type { Subject } from './cards.ts';
 import type { Point } from './geometry.ts';
@@ -7,10 +7,10 @@ import type { Wires } from './wires.ts';
 const STROKE_MIN = 20; // pixels; a shorter move is a click
 
 export class Pointer {
-  /** Takes the links that a stroke has crossed. Without it, nothing can be drawn. */
+  /** Called with the links that a stroke crossed. Drawing is disabled if unset. */
   onStroke: ((links: [number, number][]) => void) | undefined;
   private points: Point[] = [];
-  /** A message moves on between the press and the click. */
+  /** Captured at pointerdown, because a message may move before the click event. */
   private pressed: Subject | undefined;
   private readonly ring = byId('ring');
 

@@ -10,7 +10,7 @@ import { layOut, type Box, type Layout } from './geometry.ts';
 import { shownBy } from './store.ts';
 import { Wires } from './wires.ts';
 
-/** What a candidate or a leader has besides its role. */
+/** A node's badge: its vote tally, leadership transfer or lease. */
 function badgeOf(run: Run, state: NodeState, time: number): string {
   const { standing, votes, voters, outgoing, transferee } = state;
   if (standing.endsWith('candidate') && voters.length > 0) {
@@ -19,7 +19,7 @@ function badgeOf(run: Run, state: NodeState, time: number): string {
     if (outgoing.length > 0) return `${tally(outgoing)} old, ${tally(voters)} new`;
     return `${tally(voters)} ${standing === 'candidate' ? 'votes' : 'pre-votes'}`;
   }
-  if (standing === 'leader' && transferee !== 0) return `hands over to ${run.nameOf(transferee)}`;
+  if (standing === 'leader' && transferee !== 0) return `transfer to ${run.nameOf(transferee)}`;
   return leaseOf(state, time).replace(/^./, 'lease $&');
 }
 
@@ -133,7 +133,7 @@ export class Ring {
     this.wires.drawLinks(this.layout, states);
   }
 
-  /** `timers`: by node - 1, the share of its election timeout that is left. */
+  /** `timers[node - 1]` is the remaining fraction of that node's election timeout. */
   move(run: Run, time: number, flights: Flight[], timers: number[]): void {
     const { places, size, client } = this.layout;
     const taken = this.client.hidden ? [] : [client];

@@ -1,4 +1,4 @@
-// The stage: a picture of the cluster at the cursor, for a room.
+// The stage view: an animated diagram of the cluster at the cursor, sized for a projector.
 import { byId, element } from '../base/dom.ts';
 import type { Cursor } from '../model/cursor.ts';
 import { nodesAt, timerAt } from '../model/moment.ts';
@@ -66,7 +66,7 @@ export class Stage {
   /** The demo and the playground add their actions to a menu. */
   actionsOn: (subject: Subject) => Pick<Card, 'offers' | 'address'> = () => ({ offers: [] });
   onChoose: (subject: Subject) => void = () => {};
-  /** What was drawn last. */
+  /** The messages drawn in the last frame. */
   flights: Flight[] = [];
   nodes = 0;
   private cursor: Cursor | undefined;
@@ -76,7 +76,7 @@ export class Stage {
     this.place.append(this.menu.place);
   }
 
-  /** The reader is about to choose something, so the picture must not move. */
+  /** Whether the user is selecting something, in which case playback must wait. */
   get isInUse(): boolean {
     return this.menu.isOpen || this.pointer.isDown;
   }
@@ -99,22 +99,22 @@ export class Stage {
       applies: true,
       act: () => this.choose({ kind: 'message', flight }, at),
     }));
-    const title = offers.length > 0 ? 'messages' : 'no message is under way';
+    const title = offers.length > 0 ? 'messages' : 'no message is in flight';
     this.menu.open(() => ({ title, fields: [], offers }), at);
   }
 
-  /** A lasting element under a node, for a short text. */
+  /** A persistent element below a node, for a short label. */
   slotOf(node: number): HTMLElement {
     return this.ring.figureOf(node).slot;
   }
-  /** The next draw() measures its room again. */
+  /** Makes the next draw() recompute the layout. */
   resize(): void {
     this.shown = {};
   }
 
   /**
-   * `ahead`: how many steps the picture is ahead of the cursor.
-   * `flights`: these messages show instead of those of the run.
+   * `ahead` is the animation's offset from the cursor, in steps.
+   * `flights`, if given, replaces the run's own in-flight messages.
    */
   draw(cursor: Cursor, ahead: number, withRoutine: boolean, flights?: Flight[]): void {
     const { run, steps } = cursor;
@@ -152,7 +152,7 @@ export class Stage {
     } else {
       this.logs.show(run, moment, states, marks);
     }
-    // The ring gets the room that the logs leave.
+    // The ring takes the space that the logs leave.
     if (isNew)
       this.ring.fit(this.nodes, 'play' in run.head || run.column('call_invoked').some(Boolean));
     this.ring.show(run, moment.event, states, marks);

@@ -1,4 +1,4 @@
-// What the page shows of a user's store: the fields of its nodes, and the history of its clients.
+// Rendering for a user's store: each node's fields, and the client history.
 import { element } from '../base/dom.ts';
 import { answerOf } from '../model/describe.ts';
 import { keysAt, type NodeState } from '../model/moment.ts';
@@ -28,7 +28,7 @@ export function fieldRows(run: Run, states: NodeState[], event: number): HTMLEle
   });
 }
 
-/** The newest operations up to `event`, and those that no order explains. Bars show their order. */
+/** Draws the latest operations up to `event`, and any non-linearizable ones, as interval bars. */
 export function historyAt(run: Run, event: number): HTMLElement {
   const [invoked, returned, client, named] = ['invoked', 'returned', 'client', 'named'].map(
     (name) => run.column(`call_${name}`),
@@ -57,9 +57,7 @@ export function historyAt(run: Run, event: number): HTMLElement {
     );
     return element('li', named[call] ? { class: 'named' } : {}, line, bar);
   });
-  const title = calls.some((call) => named[call])
-    ? 'History (✗: no order explains these)'
-    : 'History';
+  const title = calls.some((call) => named[call]) ? 'History (✗: not linearizable)' : 'History';
   return element(
     'section',
     { class: 'calls' },

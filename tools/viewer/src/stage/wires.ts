@@ -56,7 +56,7 @@ export class Wires {
       : undefined;
   }
 
-  /** Draws the reader's line. Returns the links that it crosses an odd number of times. */
+  /** Draws the user's stroke. Returns the links that it crosses an odd number of times. */
   drawStroke(points: Point[]): [number, number][] {
     const path = points.map(({ x, y }) => `${x},${y}`).join(' ');
     this.stroke.replaceChildren(shape('polyline', { class: 'stroke', points: path }));
@@ -105,7 +105,7 @@ export class Wires {
     this.links.replaceChildren(...shapes, ...cuts);
   }
 
-  /** A message gets a label if there is room for one. `taken`: other labels. */
+  /** Draws messages, with labels where they fit. `taken` lists areas that are already occupied. */
   drawFlights(layout: Layout, flights: Flight[], room: Box, taken: Box[]): void {
     const { places, size } = layout;
     const arrow = Math.max(10, size * 0.115);
@@ -146,7 +146,7 @@ export class Wires {
   }
 }
 
-/** The places that a label may have around its message, the best first. */
+/** Candidate positions for a message's label, best first. */
 function besides(at: Point, way: Way, size: Omit<Box, keyof Point>, gap: number): Box[] {
   const { right, along } = way;
   const sides = [

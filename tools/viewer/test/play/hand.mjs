@@ -1,4 +1,4 @@
-// Uses the playground with the mouse. Only the time is moved directly, so that tests repeat.
+// Drives the playground with the mouse. Only time is set directly, to keep tests deterministic.
 import assert from 'node:assert/strict';
 
 export class Hand {

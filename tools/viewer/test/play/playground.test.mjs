@@ -42,13 +42,13 @@ test('many kinds of actions and a rewind repeat natively, and by a link', async 
   await hand.onMessage('held', 'Deliver now');
   assert.equal(await page.locator('#ring g.held').count(), 1);
   await page.click(`.log-row[data-node="${a}"] [data-index="2"]`);
-  await hand.choose('Rot a byte');
+  await hand.choose('Corrupt a byte');
   assert.equal(await page.locator('#logs .entry.damaged').count(), 1);
   await hand.onNode(a, 'Power off', 'Restart');
   await hand.onNode(b, 'Pause', 'Resume', 'Fill its disk', 'Free its disk', 'Fire its timer');
   await hand.drawAround(c);
   assert.equal(await page.locator('#ring .link.cut').count(), 4);
-  await hand.press('Join all links');
+  await hand.press('Heal all links');
   await hand.pass(3);
 
   // The rewind drops the snapshot.
@@ -62,7 +62,7 @@ test('many kinds of actions and a rewind repeat natively, and by a link', async 
   assert.equal(await hand.role(6), 'learner');
   await hand.onNode(6, 'Make it a voter');
   await hand.pass(2);
-  await hand.onNode(6, 'Hand over to it');
+  await hand.onNode(6, 'Make it leader');
   await hand.pass(1);
   assert.equal(await hand.leader(), 6);
   await hand.onNode(c, 'Remove it');
@@ -85,7 +85,7 @@ test('many kinds of actions and a rewind repeat natively, and by a link', async 
   assert.equal(await other.page.innerText('#logs'), await page.innerText('#logs'));
 });
 
-test('Figure 8 by hand ends in a broken rule, also natively', async (t) => {
+test('a manual Figure 8 ends in a violation, also natively', async (t) => {
   const hand = await play(t);
   await hand.select('Challenge', '5');
   const first = await hand.leader();
@@ -104,14 +104,14 @@ test('Figure 8 by hand ends in a broken rule, also natively', async (t) => {
   await keepEntry(first);
   await elect(second);
   await keepEntry(second);
-  await hand.onNode(first, `Join link to n${third}`);
+  await hand.onNode(first, `Heal link to n${third}`);
   await elect(first);
   assert.equal(await hand.page.locator('#logs .entry.committed').count(), 1);
   assert(!(await hand.isSolved()));
   await hand.onNode(first, 'Crash');
-  await hand.press('Join all links');
+  await hand.press('Heal all links');
   await elect(second);
-  assert.equal(await hand.page.textContent('#label'), 'Broken rule: leader completeness');
+  assert.equal(await hand.page.textContent('#label'), 'Violation: leader completeness');
   assert(await hand.isSolved());
   await save(hand);
   const example = join(dirname(program), 'my_raft');
@@ -147,7 +147,7 @@ test('the other challenges are solved as their hints say, and not by waiting', a
   }
 });
 
-test('"find it for me" plays a failure of each broken rule, and can be stopped', async (t) => {
+test('"find it for me" plays a failure for each bug, and can be stopped', async (t) => {
   const hand = await play(t);
   const { page } = hand;
   for (const code of 'lies timer vote length truncate commit old_vote old_reply match'.split(' ')) {
@@ -156,7 +156,7 @@ test('"find it for me" plays a failure of each broken rule, and can be stopped',
     await hand.press('Find it for me');
     t.diagnostic(`${code}: ${await page.innerText('#said')} ${Date.now() - begun} ms`);
     await page.evaluate(() => window.snowflk.changeSpeed(64));
-    await page.locator('#label', { hasText: 'Broken rule' }).waitFor();
+    await page.locator('#label', { hasText: 'Violation' }).waitFor();
   }
   await hand.select('What the nodes run', 'core');
   await page.click('text=Find it for me');
@@ -208,7 +208,7 @@ test('`sim play` and a dropped file open the run that `sim run` has', async (t) 
   assert.equal((await hand.outcome()).digest, digestOf('lock'));
 });
 
-test('a link or a file stays text, is bounded, and cannot hang the page', async (t) => {
+test('a link or a file is escaped, is bounded, and cannot hang the page', async (t) => {
   const hand = await play(t, `playground.html${linkOf(' '.repeat(50e6))}`);
   const { page } = hand;
   const says = (text) => page.locator('#notice', { hasText: text }).waitFor();
