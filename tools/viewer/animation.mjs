@@ -8,57 +8,57 @@ import { join } from 'node:path';
 import gifenc from 'gifenc';
 import { PNG } from 'pngjs';
 import { launch } from './browser.mjs';
-import { Hand } from './test/play/hand.mjs';
+import { PlaygroundDriver } from './test/play/driver.mjs';
 
 const IMAGES = new URL('../../docs/images/', import.meta.url);
 const SIZE = { width: 1060, height: 640 };
-const [FRAME, READING] = [90, 2200]; // milliseconds
+const [FRAME_MS, PAUSE_MS] = [90, 2200]; // milliseconds
 const BYTES_MAX = 500_000; // Both together stay under 1 MB.
-const CLEAR = 255; // the transparent palette index, for unchanged pixels
+const TRANSPARENT = 255; // the transparent palette index, for unchanged pixels
 
 async function perform(page) {
-  const hand = new Hand(page);
+  const driver = new PlaygroundDriver(page);
   const frames = [];
-  const shoot = async (delay = FRAME) =>
+  const capture = async (delay = FRAME_MS) =>
     frames.push({ pixels: PNG.sync.read(await page.screenshot()).data, delay });
   const playUntil = async (selector) => {
     while ((await page.locator(selector).count()) === 0) {
-      await hand.pass(0.025);
-      await shoot();
+      await driver.advance(0.025);
+      await capture();
     }
   };
-  await hand.rest();
-  await shoot(READING);
-  const leader = await hand.leader();
-  await hand.send('SET x 1');
+  await driver.settle();
+  await capture(PAUSE_MS);
+  const leader = await driver.leader();
+  await driver.send('SET x 1');
   await playUntil('#answer:has-text("OK")');
-  await hand.drawAround(leader, shoot);
-  await hand.send('SET x 2');
+  await driver.drawAround(leader, capture);
+  await driver.send('SET x 2');
   await playUntil('#note:has-text("has won")');
-  await shoot(READING);
-  await hand.press('Heal all links');
+  await capture(PAUSE_MS);
+  await driver.press('Heal all links');
   await playUntil('#answer:has-text("failed")');
-  await shoot(READING);
+  await capture(PAUSE_MS);
   await page.click(`.node[data-node="${leader}"] .body`);
-  await shoot(READING);
+  await capture(PAUSE_MS);
   return frames;
 }
 
 /** Each frame holds only the pixels that differ from the frame before. */
 function encode(frames) {
-  const rests = frames.filter(({ delay }) => delay === READING).map(({ pixels }) => pixels);
-  const palette = gifenc.quantize(new Uint8Array(Buffer.concat(rests)), 96);
+  const keyFrames = frames.filter(({ delay }) => delay === PAUSE_MS).map(({ pixels }) => pixels);
+  const palette = gifenc.quantize(new Uint8Array(Buffer.concat(keyFrames)), 96);
   const table = Array.from({ length: 256 }, (_, at) => palette[at] ?? [0, 0, 0]);
   const gif = gifenc.GIFEncoder();
   let before;
   for (const { pixels, delay } of frames) {
     const now = gifenc.applyPalette(new Uint8Array(pixels), palette);
-    const changed = now.map((colour, at) => (before?.[at] === colour ? CLEAR : colour));
-    const keeps = { transparent: true, transparentIndex: CLEAR, dispose: 1 };
+    const changed = now.map((colour, at) => (before?.[at] === colour ? TRANSPARENT : colour));
+    const transparency = { transparent: true, transparentIndex: TRANSPARENT, dispose: 1 };
     gif.writeFrame(changed, SIZE.width, SIZE.height, {
       palette: before ? null : table,
       delay,
-      ...keeps,
+      ...transparency,
     });
     before = now;
   }

@@ -14,5 +14,5 @@ for (const line of readFileSync(0, 'utf8').trim().split('\n')) {
   const text = name.endsWith('.json')
     ? readFileSync(name, 'utf8')
     : JSON.stringify({ story: 'A random world.', swarm: true, mode: name });
-  console.log(name, seed, simulator.judge(text, Number(seed)).digest);
+  console.log(name, seed, simulator.runSeed(text, Number(seed)).digest);
 }

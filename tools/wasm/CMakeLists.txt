@@ -2,7 +2,7 @@
 add_compile_options(-fignore-exceptions -ffile-prefix-map=${PROJECT_SOURCE_DIR}/=)
 set(SNOWFLK_COLD_OPTIONS -Os)
 
-# Only these two folders of the machine's headers are visible. The others are for its own C library.
+# Expose only these two host header folders. The rest of /usr/include is for the host's libc.
 set(headers ${CMAKE_CURRENT_BINARY_DIR}/include)
 file(MAKE_DIRECTORY ${headers})
 foreach(folder fmt nlohmann)
@@ -11,7 +11,8 @@ endforeach()
 include_directories(SYSTEM ${headers})
 add_compile_definitions(FMT_HEADER_ONLY)
 
-# A size has 32 bits here, and the code indexes with 64. tools/digests --wasm shows that they fit.
+# size_t is 32 bits here, but the code uses 64-bit indexes. tools/digests --wasm checks that the
+# narrowing changes no run.
 target_compile_options(snowflk_warnings INTERFACE -Wno-shorten-64-to-32)
 
 add_subdirectory(${PROJECT_SOURCE_DIR}/core core)
@@ -25,7 +26,7 @@ set_source_files_properties(${example} PROPERTIES COMPILE_DEFINITIONS main=main_
 add_executable(snowflk_wasm ${CMAKE_CURRENT_SOURCE_DIR}/exports.cpp ${play_sources} ${example})
 snowflk_join(snowflk_wasm play COLD EXCEPT ${example})
 target_link_libraries(snowflk_wasm PRIVATE snowflk_sim_run snowflk_image snowflk_warnings)
-# A stack that comes first ends the instance when it overflows.
+# --stack-first makes a stack overflow trap instead of corrupting data.
 target_link_options(snowflk_wasm PRIVATE -mexec-model=reactor
   LINKER:--strip-all,--stack-first,-z,stack-size=4194304,--max-memory=1073741824)
 set_target_properties(snowflk_wasm PROPERTIES OUTPUT_NAME snowflk.wasm

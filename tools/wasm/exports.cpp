@@ -1,7 +1,7 @@
 // The functions that tools/viewer/src/play/simulator.ts calls.
 //
-// The caller writes its texts to where `room` says. A function returns whether it has succeeded.
-// Its answer, or else a sentence, is then at `answer`.
+// The caller writes its input strings into the buffers that `inputBuffer` returns. Each operation
+// returns whether it succeeded; `answer` then points to its result or error message.
 #include <array>
 #include <cstdio>
 #include <cstdlib>
@@ -41,7 +41,7 @@ int run_program(const AnyProtocol& raft, int /*argc*/, char** /*argv*/) {
 
 extern "C" {
 
-/// With `is_example`, the nodes run the example's Raft, with the mistake that the first text names.
+/// With `is_example`, nodes run examples/my_raft.cpp with the bug named by the first input string.
 [[clang::export_name("begin")]] void snowflk_begin(bool is_example) {
   set_assert_handler([](const AssertInfo& info) {
     std::fprintf(stderr, "%s:%d: the assertion `%s` fails", info.file, info.line, info.expression);
@@ -51,7 +51,7 @@ extern "C" {
   main_of_example(0, nullptr);
 }
 
-[[clang::export_name("room")]] char* snowflk_room(u32 text, u32 size) {
+[[clang::export_name("inputBuffer")]] char* snowflk_room(u32 text, u32 size) {
   instance().texts[text].resize(size);
   return instance().texts[text].data();
 }
@@ -68,11 +68,11 @@ extern "C" {
   const auto& [text, steps] = instance().texts;
   return answer_with(instance().playground.act(text, {event, notes, microseconds}, steps));
 }
-[[clang::export_name("judge")]] bool snowflk_judge(u32 seed) {
+[[clang::export_name("runSeed")]] bool snowflk_judge(u32 seed) {
   return answer_with(instance().playground.judge(instance().texts[0], seed));
 }
 
-// The C++ library for WASI has no exceptions. Here one ends the instance, and the page says so.
+// WASI's C++ library has no exceptions. A throw aborts the instance, and the UI reports it.
 void* __cxa_allocate_exception(std::size_t /*size*/) noexcept {
   std::fputs("the code throws an exception", stderr);
   std::abort();

@@ -1,6 +1,6 @@
 // Entry point of the HTML report. Shows the embedded run or history, or a live cluster when served
 // by `snowflk demo`. The report is one self-contained file, so it works offline.
-import { complain, onFile, showRun, takeText } from './app/start.ts';
+import { showError, onFile, showRun, takeEmbeddedText } from './app/start.ts';
 import type { Viewer } from './app/viewer.ts';
 import { historyOf } from './history/data.ts';
 import { showHistory } from './history/view.ts';
@@ -25,12 +25,12 @@ let viewer: Viewer | undefined;
 async function take(file: File): Promise<void> {
   try {
     const run = await readPage(file);
-    if (viewer && historyOf(run)) viewer.say(`${file.name} shows a history, not a run.`);
+    if (viewer && historyOf(run)) viewer.showStatus(`${file.name} shows a history, not a run.`);
     else if (viewer) viewer.compareWith(run);
     else if (!showHistory(run)) show(run);
   } catch (error) {
-    if (viewer) viewer.say(error instanceof Error ? error.message : String(error));
-    else complain(error);
+    if (viewer) viewer.showStatus(error instanceof Error ? error.message : String(error));
+    else showError(error);
   }
 }
 
@@ -45,8 +45,8 @@ function show(run: Run, second?: Run): Viewer {
 }
 
 async function begin(): Promise<void> {
-  const packed = takeText('run');
-  const second = takeText('second');
+  const packed = takeEmbeddedText('run');
+  const second = takeEmbeddedText('second');
   if (packed === '' && location.protocol === 'http:') return startLive(show);
   if (packed === '') {
     const how = 'snowflk sim run FILE --page run.html';
@@ -57,4 +57,4 @@ async function begin(): Promise<void> {
 }
 
 onFile(take);
-begin().catch(complain);
+begin().catch(showError);

@@ -7,12 +7,12 @@ import { createInterface } from 'node:readline';
 import { test } from 'node:test';
 import { axe, browser, folder, open, program, ready, skip } from './support.mjs';
 
-const PATIENCE = 40_000; // milliseconds
+const TIMEOUT_MS = 40_000; // milliseconds
 
-/** Polls `look` until it returns a truthy value. */
-async function until(what, look) {
-  for (const end = Date.now() + PATIENCE; Date.now() < end;) {
-    const found = await look();
+/** Polls `poll` until it returns a truthy value. */
+async function until(what, poll) {
+  for (const end = Date.now() + TIMEOUT_MS; Date.now() < end;) {
+    const found = await poll();
     if (found) return found;
     await new Promise((go) => setTimeout(go, 25));
   }
@@ -28,7 +28,7 @@ async function demoFor(t, ...options) {
   createInterface(child.stdout).on('line', (line) => lines.push(JSON.parse(line)));
   const demo = {
     /** Waits for the first output line with this event, and consumes it. */
-    async says(event) {
+    async waitForEvent(event) {
       const place = () => lines.findIndex((line) => line.event === event);
       await until(
         () => `${event} in ${JSON.stringify(lines)}`,
@@ -38,7 +38,7 @@ async function demoFor(t, ...options) {
     },
     type(line, event) {
       child.stdin.write(`${line}\n`);
-      return demo.says(event);
+      return demo.waitForEvent(event);
     },
     async quit() {
       child.kill('SIGINT');
@@ -63,8 +63,8 @@ async function demoFor(t, ...options) {
       }),
   };
   t.after(demo.quit);
-  demo.nodes = (await demo.says('status')).nodes;
-  demo.address = (await demo.says('page')).address;
+  demo.nodes = (await demo.waitForEvent('status')).nodes;
+  demo.address = (await demo.waitForEvent('page')).address;
   return demo;
 }
 
@@ -73,7 +73,7 @@ async function pageOf(t, demo, options = {}) {
   const context = await browser.newContext({ viewport, reducedMotion: 'reduce', ...options });
   t.after(() => context.close());
   const page = await context.newPage();
-  page.setDefaultTimeout(PATIENCE);
+  page.setDefaultTimeout(TIMEOUT_MS);
   const { origin } = new URL(demo.address);
   page.on('pageerror', (error) => assert.fail(`the page has an error: ${error.message}`));
   page.on('request', (sent) => assert(sent.url().startsWith(`${origin}/`), sent.url()));
@@ -110,14 +110,14 @@ test('on the live page: write, kill the leader, read, add a member', { skip }, a
   const kill = await page.getByRole('button', { name: 'Kill' }).elementHandle();
   const place = await kill.boundingBox();
   await kill.click();
-  assert.match((await demo.says('ended')).text, /^node \d was killed;/);
+  assert.match((await demo.waitForEvent('ended')).text, /^node \d was killed;/);
   assert(!(await kill.isVisible()), 'the menu does not hide the election');
   assert(await nodeOn(page, first).evaluate((node) => node === document.activeElement));
   await page.keyboard.press('Enter');
   await shows(page, '#menu button', 'Restart');
   assert.deepEqual(await kill.boundingBox(), place);
   let seen;
-  do seen = await demo.says('recovered');
+  do seen = await demo.waitForEvent('recovered');
   while (seen.node === first);
   assert(seen.silence_ms >= 300 && seen.read_back >= 3, seen.text);
   assert.match(seen.text, /^n\d leads; for .* no write was acknowledged\..* [12] lost\./);
@@ -131,7 +131,7 @@ test('on the live page: write, kill the leader, read, add a member', { skip }, a
   await press(page, 'GET');
   await shows(page, '#box-answer', `GET through n${other}: "${value}"`);
   await press(page, 'Add a member');
-  await demo.says('added');
+  await demo.waitForEvent('added');
   await showsValue(page, 4, value);
   assert.equal(await page.locator('#key, #value').count(), 0);
   const lines = await page.evaluate(() => {

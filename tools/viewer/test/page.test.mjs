@@ -115,8 +115,8 @@ test('search finds as many events as the command', { skip }, async () => {
     'commit index',
     'zebra',
   ]) {
-    const said = snowflk('sim', 'replay', 'scenario.json', '--seed', '7', '--find', words);
-    const found = Number(/found=(\d+)\n$/.exec(said)[1]);
+    const output = snowflk('sim', 'replay', 'scenario.json', '--seed', '7', '--find', words);
+    const found = Number(/found=(\d+)\n$/.exec(output)[1]);
     await page.fill('#query', words);
     const text = await page.locator('#count').innerText();
     assert.equal(text, found === 1 ? '1 event' : `${found} events`, words);
@@ -151,8 +151,8 @@ test('truncated or invalid files show an error message', { skip }, async () => {
   for (const [sentence, text] of Object.entries(cases)) {
     writeFileSync(join(folder, 'broken.html'), text);
     const page = await open('broken.html');
-    const said = await page.locator('[role=alert]').innerText();
-    assert(said.includes(sentence), said);
+    const output = await page.locator('[role=alert]').innerText();
+    assert(output.includes(sentence), output);
     await page.context().close();
   }
 });

@@ -137,15 +137,15 @@ function compare(shown, real, where) {
 /** Checks that no in-flight message is drawn as lost. Returns how many are drawn. */
 function compareFlights(shown, real, where) {
   const keyOf = ({ name, from, to, sent }) => `${name} n${from} -> n${to} ${sent}`;
-  const underWay = new Set(real.map(({ what, cause }) => `${what} ${cause}`));
+  const inFlight = new Set(real.map(({ what, cause }) => `${what} ${cause}`));
   const flying = shown.filter(({ kind }) => kind !== 'lost').map(keyOf);
   const lost = shown.filter(({ kind }) => kind === 'lost').map(keyOf);
   assert.deepEqual(
-    lost.filter((key) => underWay.has(key) && !flying.includes(key)),
+    lost.filter((key) => inFlight.has(key) && !flying.includes(key)),
     [],
     where,
   );
-  return flying.filter((key) => underWay.has(key)).length;
+  return flying.filter((key) => inFlight.has(key)).length;
 }
 
 /** In the page: `count` events spread over the run, and those right after starts and installs. */
@@ -184,8 +184,8 @@ test('the stage shows the state that `sim replay --at` prints', { skip }, async 
       .split('\n');
     assert.equal(lines.length, events.length);
     lines.forEach((line, at) => {
-      const { nodes, links, under_way: underWay } = JSON.parse(line);
-      flights += compareFlights(shown[at].flights, underWay, `seed ${seed}, event ${events[at]}`);
+      const { nodes, links, under_way: inFlight } = JSON.parse(line);
+      flights += compareFlights(shown[at].flights, inFlight, `seed ${seed}, event ${events[at]}`);
       const started = links.filter(({ from, to }) => nodes[from - 1].starts * nodes[to - 1].starts);
       const cuts = new Set(started.map(({ from, to }) => [from, to].sort().join()));
       assert.equal(shown[at].cuts, cuts.size, `seed ${seed}, event ${events[at]}`);

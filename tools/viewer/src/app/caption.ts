@@ -1,7 +1,7 @@
 // The main caption, and the line below it that describes the selected event.
 import { byId, setText } from '../base/dom.ts';
 import type { Cursor } from '../model/cursor.ts';
-import { sentenceOf } from '../model/describe.ts';
+import { describeEvent } from '../model/describe.ts';
 import { NOTABLE, type Run } from '../model/run.ts';
 
 /** The latest notable event at or before `event`. */
@@ -20,25 +20,27 @@ export function showCaption(
   paused: boolean,
 ): void {
   const notable = lastNotable(run, event);
-  const text = banner || (caption?.text ?? sentenceOf(run, notable));
+  const text = banner || (caption?.text ?? describeEvent(run, notable));
   // Hide the event line at a note's own event, or if it would repeat the caption.
-  const tellsAll = caption ? stop >= 0 && caption.kind !== 'broken' : !banner && notable === event;
+  const hidesEventLine = caption
+    ? stop >= 0 && caption.kind !== 'broken'
+    : !banner && notable === event;
   const isPlaying = run.head.play && time > run.time[event];
-  const place = byId('caption');
-  place.dataset.kind = caption?.kind ?? (paused ? 'paused' : 'event');
+  const container = byId('caption');
+  container.dataset.kind = caption?.kind ?? (paused ? 'paused' : 'event');
   setText(byId('label'), caption?.label ?? (paused ? 'Paused: the cluster is still running' : ''));
   const isNew = byId('note').textContent !== text;
   setText(byId('note'), text);
-  setText(byId('now'), tellsAll ? '' : sentenceOf(run, isPlaying ? notable : event));
+  setText(byId('now'), hidesEventLine ? '' : describeEvent(run, isPlaying ? notable : event));
   setText(byId('printed'), run.partsOf(event).printed);
   if (isNew) fitCaption();
 }
 
 /** Shrinks a long caption's font until it fits. If it still does not fit, it scrolls. */
 export function fitCaption(): void {
-  const place = byId('caption');
+  const container = byId('caption');
   for (const scale of [1, 0.85, 0.72, 0.62, 0.54]) {
-    place.style.setProperty('--scale', `${scale}`);
-    if (place.scrollHeight <= place.clientHeight) return;
+    container.style.setProperty('--scale', `${scale}`);
+    if (container.scrollHeight <= container.clientHeight) return;
   }
 }

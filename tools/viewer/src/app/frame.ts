@@ -9,12 +9,12 @@ import { KEYS, keyNamed } from './keys.ts';
 type Buttons = (key: string, attributes?: Record<string, string>) => HTMLElement;
 
 function help(): HTMLElement {
-  const rows = KEYS.filter((key) => key.means !== '').map((key) =>
+  const rows = KEYS.filter((key) => key.description !== '').map((key) =>
     element(
       'tr',
       {},
       element('th', { scope: 'row' }, key.shown ?? key.press),
-      element('td', {}, key.means),
+      element('td', {}, key.description),
     ),
   );
   const dialog = element('dialog', { id: 'help', 'aria-label': 'Keys' });
@@ -56,9 +56,9 @@ function header(run: Run, key: Buttons, hasSecond: boolean): HTMLElement {
   return element('header', {}, title, tools);
 }
 
-function transport(run: Run, key: Buttons): HTMLElement {
+function playbackBar(run: Run, key: Buttons): HTMLElement {
   const scrub = element('input', { id: 'scrub', type: 'range', min: '0', 'aria-label': 'Time' });
-  const named = (press: string) => key(press, { 'aria-label': keyNamed(press).means });
+  const named = (press: string) => key(press, { 'aria-label': keyNamed(press).description });
   const steps = [named('ArrowLeft'), key(' ', { id: 'play' }), named('ArrowRight')];
   const speed = [named(','), element('span', { id: 'speed' }), named('.')];
   const following = element('span', { id: 'following', role: 'status' });
@@ -83,9 +83,9 @@ function transport(run: Run, key: Buttons): HTMLElement {
 
 export function frame(run: Run, press: (key: string) => void, hasSecond: boolean): HTMLElement[] {
   const key: Buttons = (name, attributes) => {
-    const { button: text, means, shown } = keyNamed(name);
-    const title = `${means} (key: ${shown ?? name})`;
-    return button(text ?? means, () => press(name), { title, ...attributes });
+    const { button: text, description, shown } = keyNamed(name);
+    const title = `${description} (key: ${shown ?? name})`;
+    return button(text ?? description, () => press(name), { title, ...attributes });
   };
   return [
     header(run, key, hasSecond),
@@ -99,7 +99,7 @@ export function frame(run: Run, press: (key: string) => void, hasSecond: boolean
     ),
     stageFrame(),
     lanesFrame(['e', 'f', 'v', 'c', 's', '0', 'y'].map((name) => key(name))),
-    transport(run, key),
+    playbackBar(run, key),
     element('input', {
       id: 'other',
       type: 'file',

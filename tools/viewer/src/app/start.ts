@@ -5,28 +5,28 @@ import { frame } from './frame.ts';
 import { handleKey, keyNamed } from './keys.ts';
 import { Viewer } from './viewer.ts';
 
-export function complain(error: unknown): void {
+export function showError(error: unknown): void {
   const text =
     error instanceof Unreadable ? error.message : `This page cannot show the run: ${String(error)}`;
   byId('page').replaceChildren(element('p', { class: 'message', role: 'alert' }, text));
 }
 
 /** Removes a data element and returns the text that snowflk embedded in it, or '' if none. */
-export function takeText(id: string): string {
-  const place = byId(id);
-  const text = (place.textContent ?? '').trim();
-  place.remove(); // Free the text's memory.
+export function takeEmbeddedText(id: string): string {
+  const container = byId(id);
+  const text = (container.textContent ?? '').trim();
+  container.remove(); // Free the text's memory.
   return text.startsWith('<!--') ? '' : text;
 }
 
-/** Rebuilds the page for `run`. `change` switches to the report's second run. */
-export function showRun(run: Run, before: Viewer | undefined, change?: () => void): Viewer {
+/** Rebuilds the page for `run`. `switchRun` switches to the report's second run. */
+export function showRun(run: Run, before: Viewer | undefined, switchRun?: () => void): Viewer {
   before?.end();
   byId('page').replaceChildren(
-    ...frame(run, (name) => keyNamed(name).act(viewer), change !== undefined),
+    ...frame(run, (name) => keyNamed(name).act(viewer), switchRun !== undefined),
   );
   document.title = run.head.live ? 'snowflk demo' : (run.head.lesson?.title ?? run.title);
-  const viewer: Viewer = new Viewer(run, handleKey, change);
+  const viewer: Viewer = new Viewer(run, handleKey, switchRun);
   Object.assign(window, { snowflk: viewer }); // for tests
   return viewer;
 }

@@ -8,12 +8,12 @@ import { LanesView } from '../lanes/lanes_view.ts';
 import { Cursor } from '../model/cursor.ts';
 import { effectsOf } from '../model/moment.ts';
 import { Player } from '../model/player.ts';
-import { after, type Run } from '../model/run.ts';
+import { upperBound, type Run } from '../model/run.ts';
 import { search } from '../model/search.ts';
 import { LiveFlights } from '../stage/flights.ts';
 import { Stage } from '../stage/stage.ts';
 import { fitCaption, showCaption } from './caption.ts';
-import { Transport, type LiveState } from './transport.ts';
+import { PlaybackBar, type LiveState } from './playback_bar.ts';
 
 export type View = 'stage' | 'lanes';
 
@@ -32,7 +32,7 @@ export function firstDifference(one: Run, other: Run): number {
 }
 
 /** Hooks through which the playground extends the viewer. */
-export interface Guide {
+export interface ViewerHooks {
   /** Called before each frame. Returns the caption to show when there is no violation. */
   frame(cursor: Cursor): string;
   /** The URL fragment that encodes the run. */
@@ -42,7 +42,7 @@ export interface Guide {
 }
 
 export class Viewer {
-  guide: Guide | undefined;
+  hooks: ViewerHooks | undefined;
   cursor: Cursor;
   view: View = 'stage';
   /** The cursor stays at the newest event of a real cluster. */
@@ -54,30 +54,30 @@ export class Viewer {
   readonly stage = new Stage();
   readonly lanes: LanesView;
   readonly player = new Player();
-  private readonly transport = new Transport();
+  private readonly playbackBar = new PlaybackBar();
   private readonly liveFlights = new LiveFlights();
-  private readonly ends = new AbortController(); // removes the event listeners
+  private readonly listeners = new AbortController(); // removes the event listeners
   private other: Run | undefined;
   private showsRoutine = false;
   private banner = '';
-  private pending = 0;
+  private frameRequest = 0;
 
-  /** `change` switches to the report's second run. */
+  /** `switchRun` switches to the report's second run. */
   constructor(
     run: Run,
     private readonly onKey: (viewer: Viewer, event: KeyboardEvent) => void,
-    private readonly change?: () => void,
+    private readonly switchRun?: () => void,
   ) {
     this.cursor = new Cursor(run, false);
-    this.lanes = new LanesView(run, this, this.ends.signal);
+    this.lanes = new LanesView(run, this, this.listeners.signal);
     this.listen();
     this.readLink();
   }
 
   /** Releases listeners and the pending frame before another viewer replaces this one. */
   end(): void {
-    this.ends.abort();
-    cancelAnimationFrame(this.pending);
+    this.listeners.abort();
+    cancelAnimationFrame(this.frameRequest);
   }
 
   get run(): Run {
@@ -95,7 +95,7 @@ export class Viewer {
   }
 
   /** Switches to a playground run that shares this run's prefix, and seeks to `time`. */
-  goOnWith(run: Run, time?: number): void {
+  continueWith(run: Run, time?: number): void {
     const before = this.cursor;
     this.takeRun(run);
     this.cursor.toTime(time ?? before.time);
@@ -150,19 +150,19 @@ export class Viewer {
 
   /** Draws once before the next frame, however often it is called. */
   redraw(): void {
-    if (this.pending === 0) this.pending = requestAnimationFrame(() => this.draw());
+    if (this.frameRequest === 0) this.frameRequest = requestAnimationFrame(() => this.draw());
   }
 
   private draw(): void {
-    this.pending = 0;
+    this.frameRequest = 0;
     const begin = performance.now();
     const { cursor, player, follows } = this;
-    const waits = this.stage.isInUse || this.guide?.waits();
-    if (!waits && player.advance(cursor)) this.tell();
-    if (this.guide) this.banner = this.guide.frame(cursor);
-    this.transport.show(cursor, player, this.liveState);
+    const waits = this.stage.isInUse || this.hooks?.waits();
+    if (!waits && player.advance(cursor)) this.onCursorMoved();
+    if (this.hooks) this.banner = this.hooks.frame(cursor);
+    this.playbackBar.show(cursor, player, this.liveState);
     this.showCaption();
-    const live = follows ? this.liveFlights.now(player.still.matches) : undefined;
+    const live = follows ? this.liveFlights.now(player.reducedMotion.matches) : undefined;
     if (this.view === 'stage') this.stage.draw(cursor, player.ahead, this.showsRoutine, live);
     else this.lanes.draw(this.selected, this.hits, this.other);
     if (player.moves || (live && this.liveFlights.any && this.view === 'stage')) this.redraw();
@@ -173,7 +173,7 @@ export class Viewer {
 
   private showCaption(): void {
     const { cursor, follows } = this;
-    const hasBanner = follows || (this.guide && !cursor.caption);
+    const hasBanner = follows || (this.hooks && !cursor.caption);
     showCaption(cursor, hasBanner ? this.banner : '', this.liveState === 'Paused');
   }
 
@@ -184,7 +184,7 @@ export class Viewer {
     }
     this.cursor.showRoutine(this.withRoutine);
     this.resize();
-    this.tell();
+    this.onCursorMoved();
   }
   toggleRoutine(): void {
     this.showsRoutine = !this.showsRoutine;
@@ -199,9 +199,9 @@ export class Viewer {
     this.follows = false;
     this.player.pause();
     move();
-    this.tell();
+    this.onCursorMoved();
   }
-  private tell(): void {
+  private onCursorMoved(): void {
     this.lanes.reveal(this.selected);
     this.showCaption();
     // Browsers rate-limit URL updates.
@@ -217,13 +217,13 @@ export class Viewer {
     this.go(() => {
       for (let step = 0; step < Math.abs(by); ++step) this.cursor.step(by < 0 ? -1 : 1);
     });
-    if (by === 1 && this.selected !== before) this.player.glide();
+    if (by === 1 && this.selected !== before) this.player.animateStep();
   }
   stepCaption(by: 1 | -1): void {
     this.go(() => this.cursor.stepCaption(by));
   }
   /** Goes to the next note, or else to the next lesson. Meant for a presentation remote. */
-  present(): void {
+  nextSlide(): void {
     const { event, stop } = this.cursor;
     this.stepCaption(1);
     const next = this.run.head.lesson?.next;
@@ -248,13 +248,14 @@ export class Viewer {
     if (effect !== undefined) this.select(effect);
   }
   toNext(events: Uint32Array, by: 1 | -1): void {
-    const at = by === 1 ? after(events, this.selected) : after(events, this.selected - 1) - 1;
+    const at =
+      by === 1 ? upperBound(events, this.selected) : upperBound(events, this.selected - 1) - 1;
     if (at >= 0 && at < events.length) this.select(events[at]);
   }
-  askWhere(): void {
-    const said = prompt('Which event or time? 4711, 1.2s')?.trim() ?? '';
-    if (/^\d+$/.test(said)) this.select(Number(said));
-    const time = /^(\d+(?:\.\d+)?) ?s$/.exec(said);
+  promptGoTo(): void {
+    const params = prompt('Which event or time? 4711, 1.2s')?.trim() ?? '';
+    if (/^\d+$/.test(params)) this.select(Number(params));
+    const time = /^(\d+(?:\.\d+)?) ?s$/.exec(params);
     if (time) this.select(this.run.eventAfter(Number(time[1]) * 1e6) - 1);
   }
 
@@ -268,7 +269,7 @@ export class Viewer {
     } else {
       if (cursor.atEnd && !this.run.head.play?.open) this.toBeginning();
       player.play();
-      this.say('');
+      this.showStatus('');
       this.redraw();
     }
   }
@@ -315,16 +316,18 @@ export class Viewer {
     this.toDifference();
   }
   toSecond(): void {
-    if (this.change) this.change();
-    else this.say('This page has one run.');
+    if (this.switchRun) this.switchRun();
+    else this.showStatus('This page has one run.');
   }
   toDifference(): void {
     if (!this.other) {
-      this.say('No other run is open: press o.');
+      this.showStatus('No other run is open: press o.');
       return;
     }
     const event = firstDifference(this.run, this.other);
-    this.say(event === 0 ? 'Both runs are equal.' : `The runs differ from event ${event} on.`);
+    this.showStatus(
+      event === 0 ? 'Both runs are equal.' : `The runs differ from event ${event} on.`,
+    );
     if (event !== 0) this.select(event);
   }
 
@@ -339,13 +342,13 @@ export class Viewer {
     if (help.open) help.close();
     else help.showModal();
   }
-  say(text: string): void {
+  showStatus(text: string): void {
     byId('said').textContent = text;
   }
 
   /** The URL fragment that restores the current view and position. */
   link(): string {
-    if (this.guide) return `#${this.guide.address()}&t=${Math.floor(this.cursor.time)}`;
+    if (this.hooks) return `#${this.hooks.address()}&t=${Math.floor(this.cursor.time)}`;
     const { axis, window } = this.lanes;
     const stop = this.cursor.stop < 0 ? '' : `&caption=${this.cursor.stop}`;
     const moment = this.follows ? '' : `&e=${this.selected}${stop}`;
@@ -353,9 +356,9 @@ export class Viewer {
     return `#view=${this.view}${moment}${this.view === 'lanes' ? lanes : ''}`;
   }
   private readLink(): void {
-    const said = new URLSearchParams(location.hash.slice(1));
-    const number = (name: string) => Number(said.get(name) ?? NaN);
-    this.lanes.setAxis(said.get('by') ?? this.lanes.axis.name);
+    const params = new URLSearchParams(location.hash.slice(1));
+    const number = (name: string) => Number(params.get(name) ?? NaN);
+    this.lanes.setAxis(params.get('by') ?? this.lanes.axis.name);
     if (number('to') > number('from')) this.lanes.move(number('from'), number('to'));
     if (Number.isInteger(number('e'))) this.select(number('e'));
     else if (this.run.head.live) this.follow();
@@ -363,34 +366,34 @@ export class Viewer {
     else this.toBeginning();
     const caption = this.cursor.captions[number('caption')];
     if (caption?.event === this.selected) this.cursor.toCaption(number('caption'));
-    this.setView(said.get('view') === 'lanes' ? 'lanes' : 'stage');
+    this.setView(params.get('view') === 'lanes' ? 'lanes' : 'stage');
   }
   copyLink(): void {
     this.copy(location.href.split('#')[0] + this.link(), 'the link');
   }
   copyCommand(): void {
-    if (!this.guide) this.copy(this.run.head.run.repro, 'the command');
+    if (!this.hooks) this.copy(this.run.head.run.repro, 'the command');
   }
   private copy(text: string, what: string): void {
     // The clipboard API is unavailable over plain HTTP.
     (navigator.clipboard?.writeText(text) ?? Promise.reject()).then(
-      () => this.say(`Copied ${what}.`),
+      () => this.showStatus(`Copied ${what}.`),
       () => prompt(`Copy ${what}:`, text),
     );
   }
 
   private listen(): void {
-    const { signal } = this.ends;
+    const { signal } = this.listeners;
     const sizes = new ResizeObserver(() => this.resize());
     for (const id of ['ring', 'drawing']) sizes.observe(byId(id));
     signal.addEventListener('abort', () => sizes.disconnect());
     addEventListener('keydown', (event) => this.onKey(this, event), { signal });
-    addEventListener('hashchange', () => this.guide ?? this.readLink(), { signal });
+    addEventListener('hashchange', () => this.hooks ?? this.readLink(), { signal });
     const dark = matchMedia('(prefers-color-scheme: dark)');
     dark.addEventListener('change', () => this.resize(), { signal });
     const query = byId<HTMLInputElement>('query');
     query.addEventListener('input', () => this.find(query.value), { signal });
-    const { scrub } = this.transport;
+    const { scrub } = this.playbackBar;
     const scrubbed = () => this.select(this.cursor.steps[scrub.valueAsNumber]);
     scrub.addEventListener('input', scrubbed, { signal });
   }

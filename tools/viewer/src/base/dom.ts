@@ -6,27 +6,27 @@ export function element<K extends keyof HTMLElementTagNameMap>(
   attributes: Record<string, string> = {},
   ...children: Child[]
 ): HTMLElementTagNameMap[K] {
-  const made = document.createElement(tag);
-  for (const [name, value] of Object.entries(attributes)) made.setAttribute(name, value);
-  made.append(...children);
-  return made;
+  const created = document.createElement(tag);
+  for (const [name, value] of Object.entries(attributes)) created.setAttribute(name, value);
+  created.append(...children);
+  return created;
 }
 
 export function shape(tag: string, attributes: Record<string, string | number>): SVGElement {
-  const made = document.createElementNS('http://www.w3.org/2000/svg', tag);
-  for (const [name, value] of Object.entries(attributes)) made.setAttribute(name, String(value));
-  return made;
+  const created = document.createElementNS('http://www.w3.org/2000/svg', tag);
+  for (const [name, value] of Object.entries(attributes)) created.setAttribute(name, String(value));
+  return created;
 }
 
 /** Skips no-op updates, which would clear the selection and trigger screen readers. */
-export function setText(place: HTMLElement, text: string): void {
-  if (place.textContent !== text) place.textContent = text;
+export function setText(container: HTMLElement, text: string): void {
+  if (container.textContent !== text) container.textContent = text;
 }
 
 export function button(text: string, act: () => void, attributes: Record<string, string> = {}) {
-  const made = element('button', { type: 'button', ...attributes }, text);
-  made.addEventListener('click', act);
-  return made;
+  const created = element('button', { type: 'button', ...attributes }, text);
+  created.addEventListener('click', act);
+  return created;
 }
 
 export function byId<T extends HTMLElement = HTMLElement>(id: string): T {

@@ -15,13 +15,13 @@ function fromBase64(text: string): Uint8Array<ArrayBuffer> {
   return bytes;
 }
 
-/** Rejects if `text` is corrupt or inflates to more than `most` bytes. */
-export async function inflated(text: string, most = Infinity): Promise<ArrayBuffer> {
+/** Rejects if `text` is corrupt or inflates to more than `max` bytes. */
+export async function inflated(text: string, max = Infinity): Promise<ArrayBuffer> {
   let size = 0;
   const bounded = new TransformStream<Uint8Array, Uint8Array>({
     transform(part, out) {
       size += part.length;
-      if (size > most) throw new RangeError('too large');
+      if (size > max) throw new RangeError('too large');
       out.enqueue(part);
     },
   });

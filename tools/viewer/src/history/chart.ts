@@ -4,14 +4,19 @@
 // visible events evenly, because only their order matters.
 import { element, shape } from '../base/dom.ts';
 import type { KeyData, Row } from './data.ts';
-import { callOf, gapOf, isCulprit, numberText, valueTextOf } from './words.ts';
+import { callOf, gapOf, isCulprit, numberText, valueTextOf } from './text.ts';
 
 /** An operation's linearization point: between two events, and after its predecessors. */
-const momentOf = (row: Row, key: KeyData) => (row.after ?? 0) + (row.step ?? 0) / (key.ordered + 1);
+const linearizationPoint = (row: Row, key: KeyData) =>
+  (row.after ?? 0) + (row.step ?? 0) / (key.ordered + 1);
 
 /** Maps each instant in `rows` to a percentage of the width; undefined maps to the right edge. */
 function axisOf(rows: Row[], key: KeyData): (moment?: number) => number {
-  const all = rows.flatMap((row) => [row.invoked, row.returned, row.step && momentOf(row, key)]);
+  const all = rows.flatMap((row) => [
+    row.invoked,
+    row.returned,
+    row.step && linearizationPoint(row, key),
+  ]);
   const moments = [...new Set(all)].filter((each) => each !== undefined).sort((a, b) => a - b);
   return (moment) =>
     moment === undefined ? 100 : (100 * (moments.indexOf(moment) + 1)) / (moments.length + 1);
@@ -31,13 +36,13 @@ const line = (x1: number, y1: number, x2: number, y2: number) =>
   shape('line', { x1: `${x1}%`, y1: `${y1}%`, x2: `${x2}%`, y2: `${y2}%`, class: 'order' });
 
 function drawing(...shapes: Element[]): Element {
-  const made = shape('svg', { 'aria-hidden': 'true' });
-  made.append(...shapes);
-  return made;
+  const created = shape('svg', { 'aria-hidden': 'true' });
+  created.append(...shapes);
+  return created;
 }
 
 /** The segment of the linearization line in row `at`. `points` has each row's x position. */
-function orderIn(points: (number | undefined)[], at: number): Element[] {
+function linearizationSegment(points: (number | undefined)[], at: number): Element[] {
   const known = (some: (number | undefined)[]) => some.filter((each) => each !== undefined);
   const before = known(points.slice(0, at)).at(-1);
   const next = known(points.slice(at + 1)).at(0);
@@ -66,14 +71,14 @@ function gapRow(count: number): HTMLElement {
 /** The interval of the `selected` operation is shaded in all rows. */
 export function chartRows(key: KeyData, rows: Row[], selected: Row): HTMLElement[] {
   const x = axisOf(rows, key);
-  const points = rows.map((row) => row.step && x(momentOf(row, key)));
+  const points = rows.map((row) => row.step && x(linearizationPoint(row, key)));
   const [from, to] = [x(selected.invoked), x(selected.returned)];
   const band = { x: `${from}%`, width: `${to - from}%`, height: '100%' };
   return rows.flatMap((row, at) => {
     const kind = kindOf(key, row);
     const end = row.failed ? 'void' : row.returned === undefined ? 'unknown' : '';
     const mark = kind === 'culprit' ? '✕' : row.step === undefined ? '' : numberText(row.step);
-    const made = element(
+    const created = element(
       'tr',
       { class: `${kind}${row.named ? ' named' : ''}`, 'data-place': String(row.place) },
       cell('step', mark),
@@ -86,13 +91,13 @@ export function chartRows(key: KeyData, rows: Row[], selected: Row): HTMLElement
           shape('rect', { ...band, class: `band ${kindOf(key, selected)}` }),
           shape('line', { x2: `${x(row.invoked)}%`, y1: '50%', y2: '50%', class: 'guide' }),
           bar(x(row.invoked), x(row.returned), `${kind} ${end}`),
-          ...orderIn(points, at),
+          ...linearizationSegment(points, at),
         ),
       ),
     );
-    if (row === selected) made.setAttribute('aria-current', 'true');
+    if (row === selected) created.setAttribute('aria-current', 'true');
     const skipped = at === 0 ? 0 : row.place - rows[at - 1].place - 1;
-    return skipped === 0 ? [made] : [gapRow(skipped), made];
+    return skipped === 0 ? [created] : [gapRow(skipped), created];
   });
 }
 

@@ -4,38 +4,37 @@ import { button, byId, element } from '../base/dom.ts';
 import type { Run } from '../model/run.ts';
 import { chartHead, chartRows, legend } from './chart.ts';
 import { historyOf, type HistoryData, type KeyData, type Row, type Verdict } from './data.ts';
-import { choiceOf, detailOf, findingOf, rangeOf, sizeOf, VERDICTS } from './words.ts';
+import { optionLabel, detailOf, findingOf, rangeOf, sizeOf, VERDICTS } from './text.ts';
 
-const ROWS_LEAST = 6;
+const ROWS_MIN = 6;
 const ROWS_PINNED = 3;
 const PIXELS_PER_ROW = 40; // mouse wheel distance
 
-type Press = [keys: string[], shown: string, means: string, act: (view: View) => void];
-const PRESSES: Press[] = [
+type Shortcut = [keys: string[], shown: string, description: string, act: (view: View) => void];
+const SHORTCUTS: Shortcut[] = [
   [['ArrowDown', 'ArrowRight'], '↓', 'next operation', (v) => v.select(v.selected + 1)],
   [['ArrowUp', 'ArrowLeft'], '↑', 'previous operation', (v) => v.select(v.selected - 1)],
-  [['PageDown', 'j'], 'Page Down', 'later operations', (v) => v.turn(1)],
-  [['PageUp', 'k'], 'Page Up', 'earlier operations', (v) => v.turn(-1)],
+  [['PageDown', 'j'], 'Page Down', 'later operations', (v) => v.turnPage(1)],
+  [['PageUp', 'k'], 'Page Up', 'earlier operations', (v) => v.turnPage(-1)],
   [['Home'], 'Home', 'first operation', (v) => v.select(0)],
   [['End'], 'End', 'last operation', (v) => v.select(Infinity)],
-  [['v'], 'v', 'end of the linearization', (v) => v.toEndOfOrder()],
-  [[']'], ']', 'next key', (v) => v.choose(v.chosen + 1)],
-  [['['], '[', 'previous key', (v) => v.choose(v.chosen - 1)],
+  [['v'], 'v', 'end of the linearization', (v) => v.toLinearizationEnd()],
+  [[']'], ']', 'next key', (v) => v.choose(v.keyIndex + 1)],
+  [['['], '[', 'previous key', (v) => v.choose(v.keyIndex - 1)],
   [['x'], 'x', 'copy the command that checks the history', (v) => v.copyCommand()],
   [['t'], 't', 'light or dark', () => toggleTheme()],
   [['?'], '?', 'this list', (v) => v.help.showModal()],
 ];
 
-const clamp = (value: number, least: number, most: number) =>
-  Math.max(least, Math.min(value, most));
+const clamp = (value: number, min: number, max: number) => Math.max(min, Math.min(value, max));
 
 function toggleTheme(): void {
   document.documentElement.dataset.theme = isDark() ? 'light' : 'dark';
 }
 
 function helpDialog(): HTMLDialogElement {
-  const rows = PRESSES.map(([, shown, means]) =>
-    element('tr', {}, element('th', { scope: 'row' }, shown), element('td', {}, means)),
+  const rows = SHORTCUTS.map(([, shown, description]) =>
+    element('tr', {}, element('th', { scope: 'row' }, shown), element('td', {}, description)),
   );
   const help = element('dialog', { 'aria-label': 'Shortcuts' }, element('h2', {}, 'Shortcuts'));
   help.append(
@@ -46,14 +45,14 @@ function helpDialog(): HTMLDialogElement {
 }
 
 class View {
-  chosen = 0; // key index
+  keyIndex = 0; // key index
   selected = 0; // row index within that key
   readonly help = helpDialog();
   readonly root = element('div', { id: 'history' });
   private first = 0; // first visible row
-  private size = ROWS_LEAST;
-  private rolled = 0; // accumulated wheel movement, in fractions of a row
-  private readonly chooser = element('select', { id: 'history-key' });
+  private size = ROWS_MIN;
+  private wheelRemainder = 0; // accumulated wheel movement, in fractions of a row
+  private readonly keySelect = element('select', { id: 'history-key' });
   private readonly finding = element('div', { class: 'finding', role: 'status' });
   private readonly body = element('tbody');
   private readonly chart = element('div', { class: 'chart' });
@@ -65,7 +64,7 @@ class View {
     private readonly run: Run,
     private readonly history: HistoryData,
   ) {
-    this.chooser.append(...history.keys.map((key) => element('option', {}, choiceOf(key))));
+    this.keySelect.append(...history.keys.map((key) => element('option', {}, optionLabel(key))));
     this.chart.append(element('table', { 'aria-label': 'Operations' }, chartHead(), this.body));
     const none = element('p', { class: 'finding' }, 'No operation had an effect or an answer.');
     const parts = history.keys.length > 0 ? [this.finding, this.chart, this.foot()] : [none];
@@ -74,12 +73,12 @@ class View {
   }
 
   private get key(): KeyData {
-    return this.history.keys[this.chosen];
+    return this.history.keys[this.keyIndex];
   }
 
   private head(): HTMLElement {
     const verdict = this.run.head.run.verdict as Verdict;
-    const choice = [element('label', { for: this.chooser.id }, 'Key'), this.chooser];
+    const choice = [element('label', { for: this.keySelect.id }, 'Key'), this.keySelect];
     return element(
       'div',
       { class: 'top' },
@@ -100,9 +99,9 @@ class View {
     const controls = element(
       'div',
       { class: 'controls' },
-      button('Earlier', () => this.turn(-1)),
-      button('Later', () => this.turn(1)),
-      button('End of linearization', () => this.toEndOfOrder()),
+      button('Earlier', () => this.turnPage(-1)),
+      button('Later', () => this.turnPage(1)),
+      button('End of linearization', () => this.toLinearizationEnd()),
       this.slider,
       this.range,
     );
@@ -111,7 +110,7 @@ class View {
 
   private listen(): void {
     const isShown = () => this.root.isConnected && this.history.keys.length > 0;
-    this.chooser.addEventListener('change', () => this.choose(this.chooser.selectedIndex));
+    this.keySelect.addEventListener('change', () => this.choose(this.keySelect.selectedIndex));
     this.slider.addEventListener('input', () => this.select(this.slider.valueAsNumber));
     this.body.addEventListener('click', (event) => {
       const place = (event.target as Element).closest('tr')?.dataset.place;
@@ -119,13 +118,13 @@ class View {
       if (place === undefined || !getSelection()?.isCollapsed) return;
       this.select(this.key.rows.findIndex((row) => row.place === Number(place)));
     });
-    this.chart.addEventListener('wheel', (event) => this.roll(event), { passive: true });
+    this.chart.addEventListener('wheel', (event) => this.onWheel(event), { passive: true });
     addEventListener('resize', () => isShown() && this.draw());
     addEventListener('keydown', (event) => {
       if (!isShown() || this.help.open || event.ctrlKey || event.metaKey || event.altKey) return;
       // Leave navigation keys to a focused dropdown or slider.
-      const inControl = event.target === this.chooser || event.target === this.slider;
-      const press = PRESSES.find(([keys]) => keys.includes(event.key));
+      const inControl = event.target === this.keySelect || event.target === this.slider;
+      const press = SHORTCUTS.find(([keys]) => keys.includes(event.key));
       if (!press || (inControl && event.key.length > 1)) return;
       event.preventDefault();
       press[3](this);
@@ -133,17 +132,17 @@ class View {
   }
 
   choose(key: number): void {
-    this.chooser.selectedIndex = this.chosen = clamp(key, 0, this.history.keys.length - 1);
+    this.keySelect.selectedIndex = this.keyIndex = clamp(key, 0, this.history.keys.length - 1);
     const [headline, sentence] = findingOf(this.key);
     this.finding.className = `finding ${this.key.verdict}`;
     this.finding.replaceChildren(element('h2', {}, headline), element('p', {}, sentence));
     this.slider.max = String(this.key.rows.length - 1);
     if (this.key.verdict === 'linearizable') this.select(0);
-    else this.toEndOfOrder();
+    else this.toLinearizationEnd();
   }
 
   /** Selects the operation at which the linearization ends, and scrolls it near the bottom. */
-  toEndOfOrder(): void {
+  toLinearizationEnd(): void {
     const { rows } = this.key;
     const stuck = rows.findIndex((row) => row.stuck !== undefined);
     this.selected =
@@ -156,7 +155,7 @@ class View {
     this.draw();
   }
 
-  turn(windows: number): void {
+  turnPage(windows: number): void {
     this.shift(windows * this.size);
   }
 
@@ -165,12 +164,12 @@ class View {
     this.select(this.selected + rows);
   }
 
-  private roll(event: WheelEvent): void {
+  private onWheel(event: WheelEvent): void {
     // Let the browser zoom or scroll.
     if (event.ctrlKey || this.root.classList.contains('tall')) return;
-    this.rolled += event.deltaY / PIXELS_PER_ROW;
-    const rows = Math.trunc(this.rolled);
-    this.rolled -= rows;
+    this.wheelRemainder += event.deltaY / PIXELS_PER_ROW;
+    const rows = Math.trunc(this.wheelRemainder);
+    this.wheelRemainder -= rows;
     if (rows !== 0) this.shift(rows);
   }
 
@@ -204,7 +203,7 @@ class View {
     this.root.classList.remove('tall');
     const fits = () => this.chart.scrollHeight <= this.chart.clientHeight;
     const rowHeight = 2 * Number.parseFloat(getComputedStyle(this.chart).fontSize); // at least
-    this.size = Math.max(ROWS_LEAST, Math.floor(this.chart.clientHeight / rowHeight));
+    this.size = Math.max(ROWS_MIN, Math.floor(this.chart.clientHeight / rowHeight));
     for (; ; --this.size) {
       const near = clamp(
         firstOf?.(this.size) ?? wanted,
@@ -215,7 +214,7 @@ class View {
       const last = rows[Math.min(rows.length, this.first + this.size) - 1];
       this.range.textContent = rangeOf(this.key, rows[this.first], last);
       this.body.replaceChildren(...chartRows(this.key, this.rowsToDraw(), selected));
-      if (fits() || this.size === ROWS_LEAST) break;
+      if (fits() || this.size === ROWS_MIN) break;
     }
     this.root.classList.toggle('tall', !fits());
   }

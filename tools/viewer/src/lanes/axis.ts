@@ -7,21 +7,21 @@ export interface Axis {
   /** An event's position on the axis. */
   at(event: number): number;
   /** The first event after this position, or the number of events + 1. */
-  after(place: number): number;
+  after(position: number): number;
   end: number;
   least: number; // the smallest window
   /** The tick label at a position, when ticks are `step` apart. */
-  label(place: number, step: number): string;
+  label(position: number, step: number): string;
 }
 
 export function byTime(run: Run): Axis {
   return {
     name: 'time',
     at: (event) => run.time[event],
-    after: (place) => run.eventAfter(place),
+    after: (position) => run.eventAfter(position),
     end: Math.max(run.end, 20),
     least: 20,
-    label: (place, step) => `${(place / 1e6).toFixed(step < 1e3 ? 6 : step < 1e6 ? 3 : 0)} s`,
+    label: (position, step) => `${(position / 1e6).toFixed(step < 1e3 ? 6 : step < 1e6 ? 3 : 0)} s`,
   };
 }
 
@@ -31,9 +31,9 @@ export function byOrder(run: Run): Axis {
   return {
     name: 'order',
     at: (event) => event,
-    after: (place) => Math.max(1, Math.min(run.events, Math.floor(place)) + 1),
+    after: (position) => Math.max(1, Math.min(run.events, Math.floor(position)) + 1),
     end: run.events + 1,
     least: 10,
-    label: (place) => `${seconds(place)} s`,
+    label: (position) => `${seconds(position)} s`,
   };
 }

@@ -4,7 +4,7 @@
 // Faults and elections are sampled separately, and the selected event is always drawn.
 import { colourOfTerm, type Palette } from '../base/colours.ts';
 import { contextOf } from '../base/dom.ts';
-import { after, type Run } from '../model/run.ts';
+import { upperBound, type Run } from '../model/run.ts';
 import type { Axis } from './axis.ts';
 
 export interface Range {
@@ -20,7 +20,7 @@ export interface Scene {
 
 const DRAWN_MAX = 6000; // events, in one frame
 const MARKS_MAX = 1500;
-const LEFT = 44; // pixels reserved for lane labels
+const LABEL_WIDTH = 44; // pixels reserved for lane labels
 
 export class Lanes {
   private readonly context: CanvasRenderingContext2D;
@@ -51,20 +51,20 @@ export class Lanes {
     const lanes = this.run.nodes + 1;
     return ((node + 0.5) * (this.height - 18)) / lanes;
   }
-  xOf(place: number, { from, to }: Range): number {
-    return LEFT + ((place - from) / (to - from)) * (this.width - LEFT);
+  xOf(position: number, { from, to }: Range): number {
+    return LABEL_WIDTH + ((position - from) / (to - from)) * (this.width - LABEL_WIDTH);
   }
-  placeAt(x: number, { from, to }: Range): number {
-    return from + ((x - LEFT) / (this.width - LEFT)) * (to - from);
+  positionAt(x: number, { from, to }: Range): number {
+    return from + ((x - LABEL_WIDTH) / (this.width - LABEL_WIDTH)) * (to - from);
   }
-  get share(): number {
-    return this.width - LEFT;
+  get plotWidth(): number {
+    return this.width - LABEL_WIDTH;
   }
 
   /** The event that is drawn nearest to this point. */
   eventAt(x: number, y: number, window: Range): number {
     const { run } = this;
-    const middle = this.axis.after(this.placeAt(x, window));
+    const middle = this.axis.after(this.positionAt(x, window));
     let best = Math.min(middle, run.events);
     let distance = Infinity;
     for (
@@ -90,7 +90,7 @@ export class Lanes {
     context.textBaseline = 'middle';
     context.save();
     context.beginPath();
-    context.rect(LEFT, 0, width - LEFT, height);
+    context.rect(LABEL_WIDTH, 0, width - LABEL_WIDTH, height);
     context.clip();
     for (let node = 1; node <= run.nodes; ++node) this.drawRoles(node, window);
     this.drawCuts(window);
@@ -111,26 +111,28 @@ export class Lanes {
   /** Draws a band in the term's colour: thick for a leader, thin for others, dashed while down. */
   private drawRoles(node: number, window: Range): void {
     const { context, run, colours } = this;
-    const turns = run.turns[node];
+    const transitions = run.transitions[node];
     const events = run.column('row_event');
     const standings = run.column('row_standing');
     const terms = run.column('row_term');
     const y = this.laneOf(node);
     let low = 0;
-    let high = turns.length;
+    let high = transitions.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if (this.axis.at(events[turns[middle]]) <= window.from) low = middle + 1;
+      if (this.axis.at(events[transitions[middle]]) <= window.from) low = middle + 1;
       else high = middle;
     }
-    const step = Math.max(1, Math.ceil((turns.length - low) / DRAWN_MAX));
-    for (let at = Math.max(0, low - 1); at < turns.length; at += step) {
-      const row = turns[at];
+    const step = Math.max(1, Math.ceil((transitions.length - low) / DRAWN_MAX));
+    for (let at = Math.max(0, low - 1); at < transitions.length; at += step) {
+      const row = transitions[at];
       const begin = this.axis.at(events[row]);
       if (begin > window.to) break;
       const next =
-        at + step < turns.length ? this.axis.at(events[turns[at + step]]) : this.axis.end;
-      const x = Math.max(LEFT, this.xOf(begin, window));
+        at + step < transitions.length
+          ? this.axis.at(events[transitions[at + step]])
+          : this.axis.end;
+      const x = Math.max(LABEL_WIDTH, this.xOf(begin, window));
       const end = Math.min(this.width, this.xOf(next, window));
       const name = run.head.standings[standings[row]];
       const leads = name === 'leader';
@@ -157,7 +159,7 @@ export class Lanes {
     const since = new Array<number>(run.nodes + 1).fill(-1);
     context.strokeStyle = colours.bad;
     context.lineWidth = 2;
-    const last = after(events, this.axis.after(window.to));
+    const last = upperBound(events, this.axis.after(window.to));
     const draw = (node: number, until: number) => {
       if (since[node] < 0 || until < window.from) return;
       const y = this.laneOf(node) - 21;
@@ -184,9 +186,9 @@ export class Lanes {
       (name) => run.column(`call_${name}`),
     );
     const rows = 5;
-    const until = after(invoked, this.axis.after(window.to));
+    const until = upperBound(invoked, this.axis.after(window.to));
     // An operation invoked before the window may still be pending.
-    const from = Math.max(0, after(invoked, this.axis.after(window.from)) - 400);
+    const from = Math.max(0, upperBound(invoked, this.axis.after(window.from)) - 400);
     const step = Math.max(1, Math.ceil((until - from) / DRAWN_MAX));
     const middle = this.laneOf(0);
     const ok = run.head.outcomes.indexOf('ok');
@@ -239,8 +241,8 @@ export class Lanes {
     const { context, run, colours } = this;
     const events = run.column('lost_event');
     const to = run.column('lost_to');
-    const from = after(events, this.axis.after(window.from) - 1);
-    const until = after(events, this.axis.after(window.to) - 1);
+    const from = upperBound(events, this.axis.after(window.from) - 1);
+    const until = upperBound(events, this.axis.after(window.to) - 1);
     const step = Math.max(1, Math.ceil((until - from) / MARKS_MAX));
     const path = new Path2D();
     for (let at = from; at < until; at += step) {
@@ -264,8 +266,8 @@ export class Lanes {
 
   private drawMarks(events: Uint32Array, window: Range, colour: string, offset: number): void {
     const { context, run } = this;
-    const from = after(events, this.axis.after(window.from) - 1);
-    const until = after(events, this.axis.after(window.to) - 1);
+    const from = upperBound(events, this.axis.after(window.from) - 1);
+    const until = upperBound(events, this.axis.after(window.to) - 1);
     const step = Math.max(1, Math.ceil((until - from) / MARKS_MAX));
     context.fillStyle = colour;
     for (let at = from; at < until; at += step) {
@@ -312,10 +314,10 @@ export class Lanes {
     );
     context.fillStyle = colours.soft;
     context.strokeStyle = colours.line;
-    for (let place = Math.ceil(from / step) * step; place <= to; place += step) {
-      const x = this.xOf(place, { from, to });
+    for (let position = Math.ceil(from / step) * step; position <= to; position += step) {
+      const x = this.xOf(position, { from, to });
       this.line(x, height - 18, x, height - 12);
-      context.fillText(this.axis.label(place, step), x + 2, height - 7);
+      context.fillText(this.axis.label(position, step), x + 2, height - 7);
     }
   }
 

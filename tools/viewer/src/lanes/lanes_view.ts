@@ -10,7 +10,7 @@ import { Overview } from './overview.ts';
 import { Panel } from './panel.ts';
 
 /** Runs with up to this many events default to the evenly spaced axis. */
-const READABLE = 20_000;
+const EVEN_AXIS_EVENTS_MAX = 20_000;
 
 /** The elements that a LanesView fills. */
 export function lanesFrame(buttons: HTMLElement[]): HTMLElement {
@@ -46,7 +46,7 @@ export function lanesFrame(buttons: HTMLElement[]): HTMLElement {
   );
 }
 
-export interface Reader {
+export interface ViewerControls {
   select(event: number): void;
   step(events: number): void;
   redraw(): void;
@@ -65,10 +65,10 @@ export class LanesView {
   /** Event listeners are removed when `signal` is aborted. */
   constructor(
     private run: Run,
-    private readonly reader: Reader,
+    private readonly viewer: ViewerControls,
     signal: AbortSignal,
   ) {
-    this.axis = run.events <= READABLE ? byOrder(run) : byTime(run);
+    this.axis = run.events <= EVEN_AXIS_EVENTS_MAX ? byOrder(run) : byTime(run);
     const to = this.axis.name === 'order' ? 150 : Infinity;
     this.window = { from: 0, to: Math.min(this.axis.end, to) };
     this.setRun(run);
@@ -79,7 +79,7 @@ export class LanesView {
     this.run = run;
     this.lanes = new Lanes(run, byId('lanes'), palette(), this.axis);
     this.overview = new Overview(run, byId('overview'), this.axis);
-    this.panel = new Panel(run, byId('state'), (event) => this.reader.select(event));
+    this.panel = new Panel(run, byId('state'), (event) => this.viewer.select(event));
     this.list = new List(run, byId('list'));
     this.setAxis(this.axis.name);
   }
@@ -103,19 +103,19 @@ export class LanesView {
   }
 
   move(from: number, to: number): void {
-    const most = this.axis.end;
-    const size = Math.min(Math.max(to - from, this.axis.least), most);
-    const begin = Math.max(0, Math.min(from, most - size));
+    const max = this.axis.end;
+    const size = Math.min(Math.max(to - from, this.axis.least), max);
+    const begin = Math.max(0, Math.min(from, max - size));
     this.window = { from: begin, to: begin + size };
-    this.reader.redraw();
+    this.viewer.redraw();
   }
   /** Moves the window if `event` is not well inside it. */
   reveal(event: number): void {
-    const place = this.axis.at(event);
+    const position = this.axis.at(event);
     const size = this.window.to - this.window.from;
     const margin = size / 20;
-    const seen = place >= this.window.from + margin && place <= this.window.to - margin;
-    if (!seen) this.move(place - size / 2, place + size / 2);
+    const seen = position >= this.window.from + margin && position <= this.window.to - margin;
+    if (!seen) this.move(position - size / 2, position + size / 2);
   }
   zoom(factor: number, at: number): void {
     const { from, to } = this.window;
@@ -137,10 +137,10 @@ export class LanesView {
   private listen(signal: AbortSignal): void {
     const passive = { signal, passive: true };
     const [list, overview] = [byId('list'), byId('overview')];
-    list.addEventListener('wheel', (turn) => this.reader.step(Math.sign(turn.deltaY) * 3), passive);
+    list.addEventListener('wheel', (turn) => this.viewer.step(Math.sign(turn.deltaY) * 3), passive);
     const choose = (click: MouseEvent) => {
       const line = (click.target as HTMLElement).closest('li');
-      if (line) this.reader.select(Number(line.dataset.event));
+      if (line) this.viewer.select(Number(line.dataset.event));
     };
     list.addEventListener('click', choose, passive);
     const jump = (press: PointerEvent) => {
@@ -168,17 +168,17 @@ export class LanesView {
       }
       moved ||= Math.abs(pointer.offsetX - begin.x) > 3;
       const { from, to } = begin.window;
-      const by = ((pointer.offsetX - begin.x) / this.lanes.share) * (to - from);
+      const by = ((pointer.offsetX - begin.x) / this.lanes.plotWidth) * (to - from);
       if (moved) this.move(from - by, to - by);
     };
     const release = (pointer: PointerEvent) => {
-      if (begin && !moved) this.reader.select(eventAt(pointer));
+      if (begin && !moved) this.viewer.select(eventAt(pointer));
       begin = undefined;
       moved = false;
     };
     const turn = (wheel: WheelEvent) => {
       wheel.preventDefault();
-      this.zoom(wheel.deltaY > 0 ? 1.25 : 0.8, this.lanes.placeAt(wheel.offsetX, this.window));
+      this.zoom(wheel.deltaY > 0 ? 1.25 : 0.8, this.lanes.positionAt(wheel.offsetX, this.window));
     };
     canvas.addEventListener('pointerdown', press, { signal });
     canvas.addEventListener('pointermove', drag, { signal });

@@ -1,13 +1,13 @@
 // The events around the selected one, a line each.
 import { element } from '../base/dom.ts';
-import { after, FAULT, type Run } from '../model/run.ts';
+import { upperBound, FAULT, type Run } from '../model/run.ts';
 
 const LINES = 10;
 
 export class List {
   constructor(
     private readonly run: Run,
-    private readonly place: HTMLElement,
+    private readonly container: HTMLElement,
   ) {}
 
   show(selected: number, hits: Uint32Array): void {
@@ -17,7 +17,7 @@ export class List {
     for (let event = first; event < first + LINES && event <= run.events; ++event) {
       const line = element('li', { role: 'option', 'data-event': String(event) });
       line.setAttribute('aria-selected', String(event === selected));
-      const hit = hits[after(hits, event) - 1] === event;
+      const hit = hits[upperBound(hits, event) - 1] === event;
       if (hit) line.classList.add('hit');
       if (run.kind[event] & FAULT) line.classList.add('fault');
       const node = run.node[event] === 0 ? '  ' : run.nameOf(run.node[event]);
@@ -30,6 +30,6 @@ export class List {
       );
       lines.push(line);
     }
-    this.place.replaceChildren(...lines);
+    this.container.replaceChildren(...lines);
   }
 }

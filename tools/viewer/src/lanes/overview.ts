@@ -30,14 +30,14 @@ export class Overview {
     const context = contextOf(picture);
     context.fillStyle = colours.back;
     context.fillRect(0, 0, width, height);
-    const xOf = (place: number) => (place / this.axis.end) * width;
+    const xOf = (position: number) => (position / this.axis.end) * width;
 
     const counts = new Uint32Array(width + 1);
     for (let event = 1; event <= run.events; ++event) counts[xOf(this.axis.at(event)) | 0] += 1;
-    const most = counts.reduce((a, b) => Math.max(a, b), 1);
+    const max = counts.reduce((a, b) => Math.max(a, b), 1);
     context.fillStyle = colours.line;
     for (let x = 0; x < width; ++x) {
-      const size = (counts[x] / most) * 26;
+      const size = (counts[x] / max) * 26;
       context.fillRect(x, 46 - size, 1, size);
     }
     this.drawLeaders(context, xOf);
@@ -45,18 +45,19 @@ export class Overview {
     for (const event of run.faults) context.fillRect(xOf(this.axis.at(event)), 14, 1, 5);
   }
 
-  private drawLeaders(context: CanvasRenderingContext2D, xOf: (place: number) => number): void {
+  private drawLeaders(context: CanvasRenderingContext2D, xOf: (position: number) => number): void {
     const { run } = this;
     const [events, standings, terms] = ['event', 'standing', 'term'].map((name) =>
       run.column(`row_${name}`),
     );
     const leads = run.head.standings.indexOf('leader');
-    for (const turns of run.turns) {
-      for (let at = 0; at < turns.length; ++at) {
-        if (standings[turns[at]] !== leads) continue;
-        const x = xOf(this.axis.at(events[turns[at]]));
-        const end = at + 1 < turns.length ? this.axis.at(events[turns[at + 1]]) : this.axis.end;
-        context.fillStyle = colourOfTerm(terms[turns[at]]);
+    for (const transitions of run.transitions) {
+      for (let at = 0; at < transitions.length; ++at) {
+        if (standings[transitions[at]] !== leads) continue;
+        const x = xOf(this.axis.at(events[transitions[at]]));
+        const end =
+          at + 1 < transitions.length ? this.axis.at(events[transitions[at + 1]]) : this.axis.end;
+        context.fillStyle = colourOfTerm(terms[transitions[at]]);
         context.fillRect(x, 2, Math.max(1, xOf(end) - x), 10);
       }
     }
@@ -65,7 +66,7 @@ export class Overview {
   draw(window: Range, selected: number, colours: Palette): void {
     const { context, canvas } = this;
     if (this.picture) context.drawImage(this.picture, 0, 0);
-    const xOf = (place: number) => (place / this.axis.end) * canvas.width;
+    const xOf = (position: number) => (position / this.axis.end) * canvas.width;
     context.strokeStyle = colours.accent;
     context.lineWidth = 2;
     const x = xOf(window.from);

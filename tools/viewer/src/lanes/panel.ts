@@ -12,15 +12,15 @@ export class Panel {
 
   constructor(
     private readonly run: Run,
-    private readonly place: HTMLElement,
+    private readonly container: HTMLElement,
     private readonly select: (event: number) => void,
   ) {}
 
   show(event: number, other: Run | undefined): void {
     if (event === this.shown) return;
     this.shown = event;
-    const states = nodesAt(this.run, event).filter(({ standing }) => standing !== 'absent');
-    this.place.replaceChildren(
+    const states = nodesAt(this.run, event).filter(({ status }) => status !== 'absent');
+    this.container.replaceChildren(
       element('h2', {}, `Event ${event}, ${secondsOf(this.run.time[event])}`),
       this.describe(event),
       ...(other ? [this.compared(event, other)] : []),
@@ -48,24 +48,24 @@ export class Panel {
   private describe(event: number): HTMLElement {
     const { run } = this;
     const node = run.node[event] === 0 ? '' : `${this.run.nameOf(run.node[event])}: `;
-    const place = element('div', { id: 'event' });
-    place.append(element('p', {}, element('b', {}, node + run.titleOf(event))));
+    const container = element('div', { id: 'event' });
+    container.append(element('p', {}, element('b', {}, node + run.titleOf(event))));
     const { text, printed } = run.partsOf(event);
-    if (text) place.append(element('p', {}, text));
-    if (printed) place.append(element('pre', { class: 'printed' }, printed));
-    return place;
+    if (text) container.append(element('p', {}, text));
+    if (printed) container.append(element('pre', { class: 'printed' }, printed));
+    return container;
   }
 
   private chain(event: number): HTMLElement {
     const { run } = this;
-    const place = element('div', {});
+    const container = element('div', {});
     const causes = causesOf(run, event).slice(1);
     if (causes.length > 0) {
       const shown = causes.length > 7 ? [...causes.slice(0, 5), causes[causes.length - 1]] : causes;
       const list = element('ol', { class: 'causes' });
       for (const cause of shown) list.append(element('li', {}, this.link(cause)));
       const more = causes.length - shown.length;
-      place.append(
+      container.append(
         element('h2', {}, `Caused by${more > 0 ? ` (${more} more are left out)` : ''}`),
         list,
       );
@@ -74,9 +74,9 @@ export class Panel {
     if (effects.length > 0) {
       const list = element('ol', { class: 'causes' });
       for (const effect of effects) list.append(element('li', {}, this.link(effect)));
-      place.append(element('h2', {}, 'Led to'), list);
+      container.append(element('h2', {}, 'Led to'), list);
     }
-    return place;
+    return container;
   }
 
   private compared(event: number, other: Run): HTMLElement {
@@ -96,17 +96,17 @@ export class Panel {
         ? [state.term, vote, state.last, state.commit, state.applied, state.durable, state.keys]
         : ['', '', '', '', '', '', ''];
       const row = element('tr', state.changed ? { class: 'changed' } : {});
-      row.append(element('td', {}, this.run.nameOf(state.node)), element('td', {}, state.standing));
+      row.append(element('td', {}, this.run.nameOf(state.node)), element('td', {}, state.status));
       for (const cell of cells) row.append(element('td', { class: 'number' }, String(cell)));
       table.append(row);
     }
-    const cuts = states.filter((state) => state.cutOffFrom.length > 0);
+    const cuts = states.filter((state) => state.unreachable.length > 0);
     const lines = cuts.map((state) =>
       element(
         'p',
         {},
         `${this.run.nameOf(state.node)} cannot reach ` +
-          `${state.cutOffFrom.map((n) => this.run.nameOf(n)).join(', ')}.`,
+          `${state.unreachable.map((n) => this.run.nameOf(n)).join(', ')}.`,
       ),
     );
     return element('div', {}, table, ...lines);

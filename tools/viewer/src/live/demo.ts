@@ -2,7 +2,7 @@
 import { readRun, Unreadable, type Run } from '../model/run.ts';
 
 /** A node's reply to GET or SET. */
-export interface Said {
+export interface NodeReply {
   outcome: 'ok' | 'failed' | 'unknown';
   text: string | null; // the value, "OK" or an error; null: there is no such key
   expires_in_ms?: number;
@@ -13,7 +13,7 @@ export interface Member {
   redis_cli: string;
   standing: string;
   cut_off: boolean;
-  value?: Said; // this node's value for State.key
+  value?: NodeReply; // this node's value for State.key
 }
 /** The current state of the cluster and the load generator. */
 export interface State {
@@ -43,11 +43,11 @@ export async function fetchState(): Promise<State> {
   return (await request('GET', '/state')).json();
 }
 /** Sends a cluster action. Its result appears later, in the banner. */
-export async function order(action: string, node?: number): Promise<void> {
+export async function sendAction(action: string, node?: number): Promise<void> {
   await request('POST', '/do', node ? { action, node: String(node) } : { action });
 }
 /** SET, or GET if there is no value. */
-export async function useKey(node: string, key: string, value?: string): Promise<Said> {
+export async function getOrSet(node: string, key: string, value?: string): Promise<NodeReply> {
   const asked =
     value === undefined
       ? request('POST', '/get', { node, key })
@@ -55,6 +55,6 @@ export async function useKey(node: string, key: string, value?: string): Promise
   return (await asked).json();
 }
 
-export function sentenceOf(error: unknown): string {
+export function errorMessage(error: unknown): string {
   return error instanceof Unreadable ? error.message : 'The demo does not answer.';
 }

@@ -2,21 +2,21 @@
 import type { Viewer } from '../app/viewer.ts';
 import { button, byId, element, setText } from '../base/dom.ts';
 import type { Run } from '../model/run.ts';
-import type { Offer } from '../stage/menu.ts';
-import { Box, textOfValue } from './box.ts';
-import { fetchRun, fetchState, order, sentenceOf, type Member, type State } from './demo.ts';
-import { Load } from './load.ts';
+import type { MenuAction } from '../stage/menu.ts';
+import { KeyForm, textOfValue } from './key_form.ts';
+import { fetchRun, fetchState, sendAction, errorMessage, type Member, type State } from './demo.ts';
+import { LoadPanel } from './load.ts';
 
-const EVERY = 200; // milliseconds
-const SILENCE_SHOWN = 1000; // milliseconds
+const POLL_MS = 200; // milliseconds
+const OUTAGE_SHOWN_MS = 1000; // milliseconds
 const NODES = 9;
 
-const pause = () => new Promise((go) => setTimeout(go, EVERY));
+const pause = () => new Promise((go) => setTimeout(go, POLL_MS));
 
 function bannerOf({ banner, load, silence_ms }: State): string {
-  if (silence_ms < SILENCE_SHOWN) return banner.replace('. ', '.\n');
-  const lacks = load ? 'No write was acknowledged' : 'No node has answered';
-  return `${banner}\n${lacks} for ${Math.floor(silence_ms / 1000)} s.`;
+  if (silence_ms < OUTAGE_SHOWN_MS) return banner.replace('. ', '.\n');
+  const symptom = load ? 'No write was acknowledged' : 'No node has answered';
+  return `${banner}\n${symptom} for ${Math.floor(silence_ms / 1000)} s.`;
 }
 
 function answerOf(member: Member | undefined): string {
@@ -32,47 +32,47 @@ function answerOf(member: Member | undefined): string {
 /** The controls beside the ring, and on its nodes. */
 class Controls {
   private nodes: Member[] = [];
-  private readonly box = new Box(() => this.viewer.follow());
-  private readonly load = new Load((action) => this.order(action));
+  private readonly keyForm = new KeyForm(() => this.viewer.follow());
+  private readonly load = new LoadPanel((action) => this.sendAction(action));
 
   constructor(private readonly viewer: Viewer) {
     const members = element(
       'div',
       { id: 'members' },
       element('span', { class: 'soft' }, 'Click a node to act on it.'),
-      button('Add a member', () => this.order('add')),
+      button('Add a member', () => this.sendAction('add')),
     );
-    byId('side').append(this.box.place, this.load.place, members);
+    byId('side').append(this.keyForm.container, this.load.container, members);
     byId('side').classList.add('live');
     // Return to the present, because actions apply to the node's current state.
     viewer.stage.onChoose = ({ kind }) => kind === 'node' && !viewer.hasEnded && viewer.follow();
     viewer.stage.actionsOn = (subject) => {
       const member = this.nodes.find(({ id }) => subject.kind === 'node' && id === subject.node);
-      return { offers: member ? this.offersOf(member) : [], address: member?.redis_cli };
+      return { menuActions: member ? this.menuActionsOf(member) : [], address: member?.redis_cli };
     };
   }
 
-  private offersOf({ id, standing, cut_off }: Member): Offer[] {
-    const offer = (label: string, action: string, applies = true) => ({
+  private menuActionsOf({ id, standing, cut_off }: Member): MenuAction[] {
+    const offer = (label: string, action: string, enabled = true) => ({
       label,
-      applies,
-      act: () => this.order(action, id),
+      enabled,
+      act: () => this.sendAction(action, id),
     });
-    const runs = standing !== 'down';
+    const isRunning = standing !== 'down';
     return [
-      runs ? offer('Kill', 'kill') : offer('Restart', 'restart'),
-      standing === 'paused' ? offer('Resume', 'resume') : offer('Pause', 'pause', runs),
-      cut_off ? offer('Reconnect', 'join') : offer('Cut off', 'cut', runs),
+      isRunning ? offer('Kill', 'kill') : offer('Restart', 'restart'),
+      standing === 'paused' ? offer('Resume', 'resume') : offer('Pause', 'pause', isRunning),
+      cut_off ? offer('Reconnect', 'join') : offer('Cut off', 'cut', isRunning),
       offer('Make leader', 'transfer', standing === 'follower' && !cut_off),
-      offer('Flip a byte', 'flip', !runs),
+      offer('Flip a byte', 'flip', !isRunning),
       offer('Remove', 'remove'),
     ];
   }
 
   update(state: State): void {
     this.nodes = state.nodes;
-    this.box.place.hidden = this.load.place.hidden = !state.has_keys;
-    this.box.update(state.nodes);
+    this.keyForm.container.hidden = this.load.container.hidden = !state.has_keys;
+    this.keyForm.update(state.nodes);
     this.load.update(state);
     this.viewer.setBanner(bannerOf(state));
     for (let node = 1; node <= NODES; ++node) {
@@ -90,14 +90,14 @@ class Controls {
     byId('side').inert = true;
     this.viewer.hasEnded = true;
     this.viewer.setBanner('The demo has ended.');
-    this.viewer.say('The demo has ended.');
+    this.viewer.showStatus('The demo has ended.');
   }
 
-  private order(action: string, node?: number): void {
+  private sendAction(action: string, node?: number): void {
     this.viewer.follow();
-    order(action, node).then(
-      () => this.viewer.say(''),
-      (error) => this.viewer.say(sentenceOf(error)),
+    sendAction(action, node).then(
+      () => this.viewer.showStatus(''),
+      (error) => this.viewer.showStatus(errorMessage(error)),
     );
   }
 }

@@ -2,13 +2,13 @@
 import { button, element, setText, shape } from '../base/dom.ts';
 import type { State } from './demo.ts';
 
-const TOP = 125; // top of the graph in writes/s; the load peaks at 100
+const RATE_MAX = 125; // top of the graph in writes/s; the load peaks at 100
 
-export class Load {
+export class LoadPanel {
   private on = false;
   private readonly toggle = button(
     'Steady load',
-    () => this.order(this.on ? 'load off' : 'load on'),
+    () => this.sendAction(this.on ? 'load off' : 'load on'),
     {
       role: 'switch',
       'aria-checked': 'false',
@@ -22,7 +22,7 @@ export class Load {
     preserveAspectRatio: 'none',
   });
   private readonly recovered = element('p', { id: 'recovered' });
-  readonly place = element(
+  readonly container = element(
     'div',
     { id: 'load' },
     element('div', { class: 'head' }, this.toggle, element('span', {}, this.rate, ' writes/s')),
@@ -31,7 +31,7 @@ export class Load {
     this.recovered,
   );
 
-  constructor(private readonly order: (action: string) => void) {
+  constructor(private readonly sendAction: (action: string) => void) {
     this.graph.append(this.area);
   }
 
@@ -42,8 +42,10 @@ export class Load {
     const lastSecond = state.writes.slice(-perSecond).reduce((sum, count) => sum + count, 0);
     setText(this.rate, String(lastSecond));
     setText(this.recovered, state.recovered && `Last time: ${state.recovered}`);
-    const steps = state.writes.map((count) => `V${TOP - Math.min(TOP, count * perSecond)}h1`);
-    this.graph.setAttribute('viewBox', `0 0 ${steps.length} ${TOP}`);
-    this.area.setAttribute('d', `M0 ${TOP}${steps.join('')}V${TOP}z`);
+    const steps = state.writes.map(
+      (count) => `V${RATE_MAX - Math.min(RATE_MAX, count * perSecond)}h1`,
+    );
+    this.graph.setAttribute('viewBox', `0 0 ${steps.length} ${RATE_MAX}`);
+    this.area.setAttribute('d', `M0 ${RATE_MAX}${steps.join('')}V${RATE_MAX}z`);
   }
 }

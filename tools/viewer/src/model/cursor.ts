@@ -1,14 +1,14 @@
 // The current position in a run: an event and one of its captions. Both views share it.
 import type { Moment } from './moment.ts';
 import { captionAt, captionsOf, type Caption } from './notes.ts';
-import { after, ROUTINE, type Note, type Run } from './run.ts';
+import { upperBound, ROUTINE, type Note, type Run } from './run.ts';
 
 export class Cursor {
   event = 1;
   /** Index into `captions`, or -1 if none is shown. */
-  private shown = -1;
+  private captionIndex = -1;
   /** The exact time, when the playground's cursor is between two events. */
-  private between: number | undefined;
+  private exactTime: number | undefined;
   readonly captions: Caption[];
   private readonly ends: Uint32Array; // the event of each caption
   /** The events that stepping and playing stop at. */
@@ -36,15 +36,15 @@ export class Cursor {
   }
 
   get caption(): Caption | undefined {
-    return this.captions[this.shown];
+    return this.captions[this.captionIndex];
   }
   /** The caption's index if the cursor is at that caption's final event, else -1. */
   get stop(): number {
-    return this.caption?.event === this.event ? this.shown : -1;
+    return this.caption?.event === this.event ? this.captionIndex : -1;
   }
   /** In microseconds since the run began. */
   get time(): number {
-    return this.between ?? this.captions[this.stop]?.time ?? this.run.time[this.event];
+    return this.exactTime ?? this.captions[this.stop]?.time ?? this.run.time[this.event];
   }
   get moment(): Moment {
     if (this.run.head.play) {
@@ -55,13 +55,13 @@ export class Cursor {
     return { event: this.event, notes: this.captions[this.stop]?.notes ?? 0 };
   }
   /** The index of `event` in `steps`. A hidden event maps to just after the preceding step. */
-  placeOf(event: number): number {
-    const at = after(this.steps, event) - 1;
+  stepIndexOf(event: number): number {
+    const at = upperBound(this.steps, event) - 1;
     return this.steps[at] === event ? at : at + 0.01;
   }
   /** The event of the next step, or undefined at the end. */
   get next(): number | undefined {
-    return this.steps[after(this.steps, this.event)];
+    return this.steps[upperBound(this.steps, this.event)];
   }
   get atEnd(): boolean {
     return this.next === undefined && (this.stop < 0 || this.stop + 1 === this.ends.length);
@@ -69,18 +69,18 @@ export class Cursor {
 
   toTime(time: number): void {
     this.toEvent(this.run.eventAfter(time) - 1);
-    this.between = Math.max(0, Math.min(time, this.run.head.play?.end ?? this.run.end));
+    this.exactTime = Math.max(0, Math.min(time, this.run.head.play?.end ?? this.run.end));
   }
   toEvent(event: number): void {
-    this.between = undefined;
+    this.exactTime = undefined;
     this.event = Math.max(1, Math.min(this.run.events, event));
-    this.shown = captionAt(this.captions, this.ends, this.event);
+    this.captionIndex = captionAt(this.captions, this.ends, this.event);
   }
-  toCaption(place: number): void {
-    if (this.captions[place] === undefined) return;
-    this.between = undefined;
-    this.event = this.ends[place];
-    this.shown = place;
+  toCaption(position: number): void {
+    if (this.captions[position] === undefined) return;
+    this.exactTime = undefined;
+    this.event = this.ends[position];
+    this.captionIndex = position;
   }
   /** The last event, with the last caption that shows there. */
   toEnd(): void {
@@ -94,17 +94,17 @@ export class Cursor {
   }
   stepCaption(by: 1 | -1): void {
     if (this.stop >= 0) this.toCaption(this.stop + by);
-    else this.toCaption(after(this.ends, this.event) - (by === 1 ? 0 : 1));
+    else this.toCaption(upperBound(this.ends, this.event) - (by === 1 ? 0 : 1));
   }
   /** Steps forward or back. Multiple captions at one event count as separate steps. */
   step(by: 1 | -1): void {
     if (this.stop >= 0 && this.ends[this.stop + by] === this.event) {
-      this.shown += by;
+      this.captionIndex += by;
     } else if (by === 1) {
       if (this.next !== undefined) this.toEvent(this.next);
     } else if (this.event > 1) {
-      this.toEvent(this.steps[after(this.steps, this.event - 1) - 1]);
-      if (this.stop >= 0) this.shown = after(this.ends, this.event) - 1;
+      this.toEvent(this.steps[upperBound(this.steps, this.event - 1) - 1]);
+      if (this.stop >= 0) this.captionIndex = upperBound(this.ends, this.event) - 1;
     }
   }
 }

@@ -11,7 +11,7 @@ export function answerOf(run: Run, event: number): string {
 }
 
 /** "n2 gets request vote from n1: term 3; votes for n1 in term 3" */
-export function sentenceOf(run: Run, event: number): string {
+export function describeEvent(run: Run, event: number): string {
   const node = run.node[event] === 0 ? '' : run.nameOf(run.node[event]);
   const [title, text] = [run.titleOf(event).replaceAll('_', ' '), run.partsOf(event).text];
   if (run.peer[event] !== 0) return `${node} gets ${title}${text && `: ${text}`}`;

@@ -1,5 +1,5 @@
 // Reconstructs the cluster at one event: each node's state, log and connectivity.
-import { after, type Run } from './run.ts';
+import { upperBound, type Run } from './run.ts';
 
 /** A point in a run: after `event`, and after the script's changes up to note number `notes`. */
 export interface Moment {
@@ -10,7 +10,7 @@ export interface Moment {
 export interface NodeState {
   node: number;
   /** A role, or a status such as "down". "absent" means that the node has not appeared yet. */
-  standing: string;
+  status: string;
   term: number;
   vote: number;
   leader: number;
@@ -30,7 +30,7 @@ export interface NodeState {
   work: string[];
   /** Whether this event changed the node's state. */
   changed: boolean;
-  cutOffFrom: number[];
+  unreachable: number[];
 }
 
 export interface FileState {
@@ -42,7 +42,7 @@ export interface FileState {
 /** The end of the rows in [`from`, `to`) of `table` that have taken effect by `moment`. */
 function rowsUntil(run: Run, table: string, moment: Moment, from = 0, to?: number): number {
   const [events, notes] = [run.column(`${table}_event`), run.column(`${table}_note`)];
-  let end = after(events, moment.event, from, to);
+  let end = upperBound(events, moment.event, from, to);
   while (end > from && events[end - 1] === moment.event && notes[end - 1] > moment.notes) end -= 1;
   return end;
 }
@@ -81,7 +81,7 @@ export function nodesAt(run: Run, at: Moment | number): NodeState[] {
     const number = (name: string) => (row < 0 ? 0 : run.column(`row_${name}`)[row]);
     states.push({
       node,
-      standing: row < 0 ? 'absent' : run.head.standings[number('standing')],
+      status: row < 0 ? 'absent' : run.head.standings[number('standing')],
       term: number('term'),
       vote: number('vote'),
       leader: number('leader'),
@@ -100,7 +100,7 @@ export function nodesAt(run: Run, at: Moment | number): NodeState[] {
       lease: number('lease'),
       work: run.head.works.filter((_, bit) => (number('work') >> bit) & 1),
       changed: row >= 0 && number('event') === moment.event,
-      cutOffFrom: membersOf(cuts[node]),
+      unreachable: membersOf(cuts[node]),
     });
   }
   return states;
@@ -122,7 +122,7 @@ export function lastOpenLog(run: Run, moment: Moment, state: NodeState): NodeSta
 /** The remaining fraction of the node's election timeout, or 0 if no timer is running. */
 export function timerAt(run: Run, node: number, event: number, time: number): number {
   const [events, from] = [run.column('timer_event'), run.timerStart[node]];
-  const row = after(events, event, from, run.timerStart[node + 1]) - 1;
+  const row = upperBound(events, event, from, run.timerStart[node + 1]) - 1;
   let length = row < from ? 0 : run.column('timer_us')[row];
   if (length === 0) return 0;
   const begun = run.time[events[row]];
@@ -140,19 +140,19 @@ export function hasJustJoined(run: Run, { node, vote, term }: NodeState): boolea
   if (vote !== node) return false;
   const [standings, terms] = [run.column('row_standing'), run.column('row_term')];
   const names = (rows: number[]) => rows.map((row) => run.head.standings[standings[row]]);
-  const turns = [...run.turns[node]];
-  const inTerm = names(turns.filter((row) => terms[row] === term));
+  const transitions = [...run.transitions[node]];
+  const inTerm = names(transitions.filter((row) => terms[row] === term));
   if (inTerm.includes('candidate') || inTerm.includes('leader')) return false;
-  return names(turns).some((name) => name === 'learner' || name === 'waiting');
+  return names(transitions).some((name) => name === 'learner' || name === 'waiting');
 }
 
 /** The leader of the latest term. */
 export function leaderAmong(states: NodeState[]): NodeState | undefined {
-  return states.filter(({ standing }) => standing === 'leader').sort((a, b) => b.term - a.term)[0];
+  return states.filter(({ status }) => status === 'leader').sort((a, b) => b.term - a.term)[0];
 }
 
 /** The node whose configuration is displayed: the leader, or else the one with the longest log. */
-export function bestInformed(states: NodeState[]): NodeState {
+export function mostUpToDate(states: NodeState[]): NodeState {
   return leaderAmong(states) ?? states.reduce((a, b) => (b.last > a.last ? b : a));
 }
 
@@ -161,14 +161,14 @@ export type Progress = Map<number, { next: number; match: number }>;
 /** A leader's nextIndex and matchIndex for each peer. Empty for other nodes. */
 export function progressAt(run: Run, state: NodeState | undefined, event: number): Progress {
   const found: Progress = new Map();
-  if (state?.standing !== 'leader') return found;
+  if (state?.status !== 'leader') return found;
   const missing = new Set([...state.voters, ...state.outgoing, ...state.learners]);
   missing.delete(state.node);
   const [events, peers, next, match] = ['event', 'peer', 'next', 'match'].map((name) =>
     run.column(`progress_${name}`),
   );
   const [from, to] = run.progressStart.slice(state.node);
-  for (let row = after(events, event, from, to) - 1; row >= from && missing.size > 0; --row) {
+  for (let row = upperBound(events, event, from, to) - 1; row >= from && missing.size > 0; --row) {
     if (missing.delete(peers[row])) found.set(peers[row], { next: next[row], match: match[row] });
   }
   return found;
@@ -188,7 +188,11 @@ export function keysAt(run: Run, { node, keys }: NodeState, event: number): KeyS
   const seen = new Set<number>();
   const found: KeyState[] = [];
   const [from, to] = run.keyStart.slice(node);
-  for (let row = after(events, event, from, to) - 1; row >= from && found.length < keys; --row) {
+  for (
+    let row = upperBound(events, event, from, to) - 1;
+    row >= from && found.length < keys;
+    --row
+  ) {
     if (!seen.has(names[row]) && values[row] !== 0) {
       found.push({
         name: run.textOfId(names[row]),
@@ -238,7 +242,8 @@ export function entriesAt(
   const counts = run.column('log_count');
   const of = run.column('log_term');
   let missing = entries.length;
-  let at = after(run.column('log_event'), event, run.logStart[node], run.logStart[node + 1]) - 1;
+  let at =
+    upperBound(run.column('log_event'), event, run.logStart[node], run.logStart[node + 1]) - 1;
   // Scan backwards, because later appends overwrite earlier entries.
   for (; at >= run.logStart[node] && missing > 0; --at) {
     const from = Math.max(first, begins[at]);
@@ -262,10 +267,10 @@ export function causesOf(run: Run, event: number): number[] {
   return chain;
 }
 
-/** Up to `most` events directly caused by `event`. */
-export function effectsOf(run: Run, event: number, most: number): number[] {
+/** Up to `max` events directly caused by `event`. */
+export function effectsOf(run: Run, event: number, max: number): number[] {
   const effects: number[] = [];
-  for (let at = event + 1; at <= run.events && effects.length < most; ++at) {
+  for (let at = event + 1; at <= run.events && effects.length < max; ++at) {
     if (run.cause[at] === event) effects.push(at);
   }
   return effects;

@@ -1,5 +1,5 @@
 // The captions of a run: the scenario's description, its notes, and any violation.
-import { after, type Run } from './run.ts';
+import { upperBound, type Run } from './run.ts';
 
 export interface Caption {
   kind: 'story' | 'note' | 'broken';
@@ -24,7 +24,7 @@ function withShortNames(sentence: string): string {
 }
 
 /** The event at which the last non-linearizable operation returned; 0: none. */
-function endOfNamed(run: Run): number {
+function lastViolatingReturn(run: Run): number {
   const named = run.column('call_named');
   return Math.max(0, ...run.column('call_returned').filter((_, call) => named[call]));
 }
@@ -33,9 +33,10 @@ function endOfNamed(run: Run): number {
  * The event to blame for a failure. History checks run at the end, so the offending operation is
  * located by the times in the message.
  */
-function culpritOf(run: Run): number {
+function violationEvent(run: Run): number {
   const { sentence, property } = run.head.run;
-  if (run.head.store) return (property === 'linearizability' && endOfNamed(run)) || run.events;
+  if (run.head.store)
+    return (property === 'linearizability' && lastViolatingReturn(run)) || run.events;
   const ofLog = sentence.split('The log agrees').at(-1) ?? '';
   const returned = /\([\d.]+ s to ([\d.]+) s\)/.exec(ofLog)?.[1];
   if (returned === undefined) return run.events;
@@ -48,17 +49,17 @@ function culpritOf(run: Run): number {
 
 /** The notes of the scenario. If it has none, the simulator's remarks take their place. */
 function notesOf(run: Run): Caption[] {
-  const all = run.head.notes.map((note, at) => ({ ...note, place: at + 1 }));
+  const all = run.head.notes.map((note, at) => ({ ...note, position: at + 1 }));
   const own = all.filter((note) => note.kind !== 'remark');
-  const told = own.length > 0 ? own : all;
+  const shown = own.length > 0 ? own : all;
   const { healing } = run.head;
   const last = healing.event > 0 ? healing : { event: run.events, notes: Infinity };
-  return told.map((note, at) => {
-    const next = told[at + 1];
-    let end = { event: note.event, notes: note.place + (note.kind === 'claim' ? 0 : 1) };
-    if (note.kind === 'passage') end = next ? { event: next.event, notes: next.place } : last;
+  return shown.map((note, at) => {
+    const next = shown[at + 1];
+    let end = { event: note.event, notes: note.position + (note.kind === 'claim' ? 0 : 1) };
+    if (note.kind === 'passage') end = next ? { event: next.event, notes: next.position } : last;
     const time = note.kind === 'passage' ? next?.time : note.time;
-    const label = `Note ${at + 1} of ${told.length}`;
+    const label = `Note ${at + 1} of ${shown.length}`;
     const event = Math.max(1, note.event, end.event);
     return {
       kind: 'note',
@@ -72,7 +73,7 @@ function notesOf(run: Run): Caption[] {
   });
 }
 
-function trialOf(run: Run): string {
+function probeSuffix(run: Run): string {
   if (!run.head.in_trial) return '';
   const isShown = run.kindOf(run.events) === 'trial';
   return isShown ? ', in a probe on a copy of the cluster' : ', in a later probe that is not shown';
@@ -91,10 +92,10 @@ export function captionsOf(run: Run): Caption[] {
   }
   if (run.failed) {
     const rule = (outcome.property || outcome.verdict).replaceAll('_', ' ');
-    const culprit = culpritOf(run);
+    const culprit = violationEvent(run);
     captions.push({
       kind: 'broken',
-      label: `Violation: ${rule}${trialOf(run)}`,
+      label: `Violation: ${rule}${probeSuffix(run)}`,
       text: withShortNames(outcome.sentence),
       from: culprit,
       event: culprit,
@@ -106,12 +107,12 @@ export function captionsOf(run: Run): Caption[] {
 
 /** The index of the first caption shown at `event`, or -1. */
 export function captionAt(captions: Caption[], ends: Uint32Array, event: number): number {
-  const at = after(ends, event - 1);
+  const at = upperBound(ends, event - 1);
   return at < captions.length && (captions[at].from < event || ends[at] === event) ? at : -1;
 }
 
 /** The nodes and entries that a caption mentions, to be highlighted. */
-export interface Marks {
+export interface Highlights {
   nodes: Set<number>;
   /** `nodes` are those mentioned in the same sentence as the entries. */
   entries: { first: number; last: number; nodes: number[] }[];
@@ -120,26 +121,30 @@ export interface Marks {
 
 const ENTRIES = /\b(?:entry|entries|index|indexes) (\d+)(?: (to|and) (\d+))?\b/gi;
 
-export function marksOf(run: Run, caption: Caption | undefined): Marks {
-  const marks: Marks = { nodes: new Set(), entries: [], broken: caption?.kind === 'broken' };
-  if (!caption || caption.kind === 'story') return marks;
+export function highlightsOf(run: Run, caption: Caption | undefined): Highlights {
+  const highlights: Highlights = {
+    nodes: new Set(),
+    entries: [],
+    broken: caption?.kind === 'broken',
+  };
+  if (!caption || caption.kind === 'story') return highlights;
   // A violation applies to all nodes that it mentions; a note is matched sentence by sentence.
   // Quoted values and operation keys are removed first, because they may look like node names.
   const text = caption.text
     .replace(/(?:process|client) \d+: .*? \(/g, '')
     .replace(/"(?:[^"\\]|\\.)*"/g, '');
-  for (const sentence of marks.broken ? [text] : text.split(/[.;] /)) {
+  for (const sentence of highlights.broken ? [text] : text.split(/[.;] /)) {
     const named = [...sentence.matchAll(/\bn(\d+)\b/g)].map((found) => Number(found[1]));
     const { numbers } = run.head;
     const nodes = numbers ? named.map((number) => numbers.indexOf(number) + 1) : named;
-    for (const node of nodes) marks.nodes.add(node);
+    for (const node of nodes) highlights.nodes.add(node);
     for (const [, one, word, other] of sentence.matchAll(ENTRIES)) {
-      marks.entries.push({ first: +one, last: word === 'to' ? +other : +one, nodes });
-      if (word === 'and') marks.entries.push({ first: +other, last: +other, nodes });
+      highlights.entries.push({ first: +one, last: word === 'to' ? +other : +one, nodes });
+      if (word === 'and') highlights.entries.push({ first: +other, last: +other, nodes });
     }
   }
-  if (marks.broken && marks.nodes.size === 0) {
-    marks.nodes.add(run.node[caption.event] || run.node[run.cause[caption.event]]);
+  if (highlights.broken && highlights.nodes.size === 0) {
+    highlights.nodes.add(run.node[caption.event] || run.node[run.cause[caption.event]]);
   }
-  return marks;
+  return highlights;
 }

@@ -5,12 +5,12 @@ import { NOTABLE, type Play } from './run.ts';
 // In milliseconds, at normal speed.
 const NOTABLE_STEP = 650;
 const QUIET_STEP = 110;
-const GLIDE = 220;
-const READING = 1200;
-const READING_A_LETTER = 45;
+const STEP_ANIMATION_MS = 220;
+const CAPTION_PAUSE = 1200;
+const PAUSE_PER_CHARACTER = 45;
 
 // Playground: minimum on-screen duration of a typical message (ms), and minimum slowdown factor.
-const FLIGHT = 500;
+const MESSAGE_MS = 500;
 const SLOW_MOTION = 10;
 
 const SLOWEST = 1 / 4;
@@ -23,12 +23,12 @@ export class Player {
    * Animation offset from the cursor, in steps: negative after a key press, positive in playback.
    */
   private offset = 0;
-  private rest = 0; // milliseconds
+  private pauseMs = 0; // milliseconds
   private drawnAt = 0;
-  readonly still = matchMedia('(prefers-reduced-motion: reduce)');
+  readonly reducedMotion = matchMedia('(prefers-reduced-motion: reduce)');
 
   get ahead(): number {
-    return this.still.matches ? 0 : this.offset;
+    return this.reducedMotion.matches ? 0 : this.offset;
   }
   get moves(): boolean {
     return this.playing || this.offset < 0;
@@ -36,7 +36,7 @@ export class Player {
 
   play(): void {
     this.playing = true;
-    this.rest = 0;
+    this.pauseMs = 0;
     this.drawnAt = performance.now();
   }
   pause(): void {
@@ -44,7 +44,7 @@ export class Player {
     this.offset = 0;
   }
   /** Animates the step that the cursor has just taken. */
-  glide(): void {
+  animateStep(): void {
     this.offset = -1;
     this.drawnAt = performance.now();
   }
@@ -58,14 +58,14 @@ export class Player {
     const now = performance.now();
     const passed = Math.min(100, now - this.drawnAt); // A hidden tab gets no frames.
     this.drawnAt = now;
-    if (this.offset < 0) this.offset = Math.min(0, this.offset + passed / GLIDE);
-    else if (this.playing && play) return this.flow(cursor, play, passed * this.speed);
-    else if (this.playing) return this.spend(cursor, passed * this.speed);
+    if (this.offset < 0) this.offset = Math.min(0, this.offset + passed / STEP_ANIMATION_MS);
+    else if (this.playing && play) return this.advanceTime(cursor, play, passed * this.speed);
+    else if (this.playing) return this.advanceSteps(cursor, passed * this.speed);
     return false;
   }
 
   /** Advances virtual time at a steady rate, slowing before each step if the network is fast. */
-  private flow(cursor: Cursor, { delay, end, open }: Play, time: number): boolean {
+  private advanceTime(cursor: Cursor, { delay, end, open }: Play, time: number): boolean {
     const { run } = cursor;
     const usual = 1000 / SLOW_MOTION;
     const [broken] = cursor.captions;
@@ -73,7 +73,7 @@ export class Player {
     while (time > 0 && cursor.time < limit) {
       const step = Math.min(limit, cursor.next === undefined ? end : run.time[cursor.next]);
       const isNear = cursor.time >= step - delay;
-      const rate = isNear ? Math.min(usual, Math.max(1, delay) / FLIGHT) : usual;
+      const rate = isNear ? Math.min(usual, Math.max(1, delay) / MESSAGE_MS) : usual;
       const goal = isNear ? step : step - delay;
       const needed = (goal - cursor.time) / rate;
       cursor.toTime(needed <= time ? goal : cursor.time + time * rate);
@@ -86,13 +86,13 @@ export class Player {
     return true;
   }
 
-  private spend(cursor: Cursor, time: number): boolean {
+  private advanceSteps(cursor: Cursor, time: number): boolean {
     const weights = cursor.run.column('weight');
     let moved = false;
     while (!cursor.atEnd) {
-      const rested = Math.min(time, this.rest);
-      this.rest -= rested;
-      time -= rested;
+      const waited = Math.min(time, this.pauseMs);
+      this.pauseMs -= waited;
+      time -= waited;
       if (time === 0) return moved;
       const { next, stop, captions, event } = cursor;
       if (next !== undefined && (stop < 0 || captions[stop + 1]?.event !== event)) {
@@ -105,7 +105,7 @@ export class Player {
       cursor.step(1);
       moved = true;
       const text = captions[cursor.stop]?.text;
-      if (text !== undefined) this.rest = READING + READING_A_LETTER * text.length;
+      if (text !== undefined) this.pauseMs = CAPTION_PAUSE + PAUSE_PER_CHARACTER * text.length;
     }
     this.pause();
     return true;

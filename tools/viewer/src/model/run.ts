@@ -83,7 +83,7 @@ export const [GRANTED, REFUSED, OPAQUE] = [1, 2, 3]; // in the column `answer`
 export const [NOTABLE, ROUTINE] = [0, 2]; // in the column `weight`
 
 /** The first index in [`from`, `to`) of `sorted` whose value exceeds `limit`. */
-export function after(sorted: Numbers, limit: number, from = 0, to = sorted.length): number {
+export function upperBound(sorted: Numbers, limit: number, from = 0, to = sorted.length): number {
   while (from < to) {
     const middle = (from + to) >>> 1;
     if (sorted[middle] <= limit) from = middle + 1;
@@ -112,7 +112,7 @@ export class Run {
   readonly progressStart: number[];
   readonly keyStart: number[];
   /** By node: the rows in which its role or term changes. */
-  readonly turns: Uint32Array[] = [];
+  readonly transitions: Uint32Array[] = [];
   /** Events at which a leader is elected, and fault events. */
   readonly elections: Uint32Array;
   readonly faults: Uint32Array;
@@ -145,7 +145,8 @@ export class Run {
     this.progressStart = starts(head.progress ?? []);
     this.keyStart = starts(head.keys ?? []);
     const elections: number[] = [];
-    for (let node = 0; node <= head.nodes; ++node) this.turns.push(this.turnsOf(node, elections));
+    for (let node = 0; node <= head.nodes; ++node)
+      this.transitions.push(this.transitionsOf(node, elections));
     this.elections = Uint32Array.from(elections).sort();
     const faults: number[] = [];
     for (let event = 1; event <= head.events; ++event) {
@@ -154,17 +155,17 @@ export class Run {
     this.faults = Uint32Array.from(faults);
   }
 
-  private turnsOf(node: number, elections: number[]): Uint32Array {
-    const { row_standing: standing, row_term: term, row_event: event } = this.columns;
+  private transitionsOf(node: number, elections: number[]): Uint32Array {
+    const { row_standing: status, row_term: term, row_event: event } = this.columns;
     const leads = this.head.standings.indexOf('leader');
-    const turns: number[] = [];
+    const transitions: number[] = [];
     for (let row = this.rowStart[node]; row < this.rowStart[node + 1]; ++row) {
       const begins = row === this.rowStart[node];
-      if (!begins && standing[row] === standing[row - 1] && term[row] === term[row - 1]) continue;
-      turns.push(row);
-      if (standing[row] === leads) elections.push(event[row]);
+      if (!begins && status[row] === status[row - 1] && term[row] === term[row - 1]) continue;
+      transitions.push(row);
+      if (status[row] === leads) elections.push(event[row]);
     }
-    return Uint32Array.from(turns);
+    return Uint32Array.from(transitions);
   }
 
   /** "swarm, seed 7"; real clusters and histories have no seed. */
@@ -226,7 +227,7 @@ export class Run {
   }
   /** The first event that is later than `time`, or the number of events + 1. */
   eventAfter(time: number): number {
-    return after(this.time, time, 1, this.events + 1);
+    return upperBound(this.time, time, 1, this.events + 1);
   }
 }
 

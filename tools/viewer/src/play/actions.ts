@@ -1,27 +1,27 @@
 // The actions available on a node, entry, link or message, expressed as scenario steps.
 import type { Cursor } from '../model/cursor.ts';
-import { bestInformed, entriesAt, leaderAmong, nodesAt, type NodeState } from '../model/moment.ts';
+import { mostUpToDate, entriesAt, leaderAmong, nodesAt, type NodeState } from '../model/moment.ts';
 import type { Subject } from '../stage/cards.ts';
-import { areTwins, type Flight } from '../stage/flights.ts';
+import { isSameSend, type Flight } from '../stage/flights.ts';
 import type { Stage } from '../stage/stage.ts';
 import type { Step } from './setups.ts';
 
 export interface Action {
   label: string;
   steps: Step[];
-  applies: boolean;
+  enabled: boolean;
 }
 
-const action = (label: string, note: string, step: Step, applies = true): Action => ({
+const action = (label: string, note: string, step: Step, enabled = true): Action => ({
   label,
   steps: [{ note, ...step }],
-  applies,
+  enabled,
 });
 
 /** Cuts these links, or heals them if all are already cut. */
 export function toggleLinks(states: NodeState[], links: [number, number][]): Action {
   const isCut = ([a, b]: number[]) =>
-    states[a - 1].cutOffFrom.includes(b) && states[b - 1].cutOffFrom.includes(a);
+    states[a - 1].unreachable.includes(b) && states[b - 1].unreachable.includes(a);
   const names = links.map(([a, b]) => `${a}<->${b}`);
   const [[a, b]] = links;
   const which = links.length === 1 ? `the link between n${a} and n${b}` : `${links.length} links`;
@@ -30,21 +30,21 @@ export function toggleLinks(states: NodeState[], links: [number, number][]): Act
     : action('Cut', `You cut ${which}.`, { cut: names });
 }
 
-function onProcess({ node, standing }: NodeState, hasLeases: boolean): Action[] {
-  const runs = standing !== 'down';
-  const timer = standing === 'leader' ? 'heartbeat' : 'election';
-  const hasTimer = /follower|candidate|leader/.test(standing);
+function onProcess({ node, status }: NodeState, hasLeases: boolean): Action[] {
+  const isRunning = status !== 'down';
+  const timer = status === 'leader' ? 'heartbeat' : 'election';
+  const hasTimer = /follower|candidate|leader/.test(status);
   return [
-    runs
+    isRunning
       ? action('Crash', `You crash n${node}.`, { crash: node })
       : action('Restart', `You restart n${node}.`, { restart: node }),
     action('Power off', `You cut the power of n${node}: unsynced writes are lost.`, {
       power_cut: node,
       unsynced: 'lost',
     }),
-    standing === 'paused'
+    status === 'paused'
       ? action('Resume', `You resume n${node}.`, { resume: node })
-      : action('Pause', `You pause n${node}.`, { pause: node }, runs),
+      : action('Pause', `You pause n${node}.`, { pause: node }, isRunning),
     action(
       hasLeases ? 'Fire its timer (may break a lease)' : 'Fire its timer',
       `You fire the ${timer} timer of n${node}: its clock jumps ahead.`,
@@ -54,22 +54,22 @@ function onProcess({ node, standing }: NodeState, hasLeases: boolean): Action[] 
   ];
 }
 
-function onLinksOf(states: NodeState[], { node, cutOffFrom }: NodeState): Action[] {
+function onLinksOf(states: NodeState[], { node, unreachable }: NodeState): Action[] {
   const others = states.map((state) => state.node).filter((other) => other !== node);
   const links = `${node}<->*`;
-  const isReached = !states.some((state) => state.cutOffFrom.includes(node));
+  const isReached = !states.some((state) => state.unreachable.includes(node));
   return [
     action(
       'Cut it off',
       `You cut n${node} off from the other nodes.`,
       { cut: links },
-      others.some((other) => !cutOffFrom.includes(other)),
+      others.some((other) => !unreachable.includes(other)),
     ),
     action(
       'Heal all its links',
       `You heal the links of n${node}.`,
       { heal: node },
-      cutOffFrom.length > 0 || !isReached,
+      unreachable.length > 0 || !isReached,
     ),
     ...others.map((other) => {
       const toggle = toggleLinks(states, [[node, other]]);
@@ -79,7 +79,7 @@ function onLinksOf(states: NodeState[], { node, cutOffFrom }: NodeState): Action
 }
 
 /** Only command and configuration entries have a payload to corrupt. */
-function canRot(
+function canCorrupt(
   { run, event }: Cursor,
   { node, first, durable }: NodeState,
   index: number,
@@ -90,13 +90,18 @@ function canRot(
 
 function rot(cursor: Cursor, state: NodeState, entry: number): Action {
   const note = `You flip a bit of entry ${entry} on the disk of n${state.node}. A restart reads it.`;
-  return action('Corrupt a byte', note, { rot: state.node, entry }, canRot(cursor, state, entry));
+  return action(
+    'Corrupt a byte',
+    note,
+    { rot: state.node, entry },
+    canCorrupt(cursor, state, entry),
+  );
 }
 
 function onDisk(cursor: Cursor, state: NodeState): Action[] {
-  const { node, work, standing } = state;
+  const { node, work, status } = state;
   let entry = state.durable;
-  while (entry > state.first && !canRot(cursor, state, entry)) entry -= 1;
+  while (entry > state.first && !canCorrupt(cursor, state, entry)) entry -= 1;
   return [
     work.includes('filled')
       ? action('Free its disk', `The disk of n${node} has free space again.`, { free: node })
@@ -115,34 +120,34 @@ function onDisk(cursor: Cursor, state: NodeState): Action[] {
       'Take a snapshot',
       `You tell n${node} to take a snapshot.`,
       { compact: node },
-      standing !== 'down',
+      status !== 'down',
     ),
   ];
 }
 
-function onMember(states: NodeState[], { node, standing }: NodeState): Action[] {
+function onMember(states: NodeState[], { node, status }: NodeState): Action[] {
   const leader = leaderAmong(states);
-  const { voters, learners } = bestInformed(states);
-  const isLed = leader !== undefined;
+  const { voters, learners } = mostUpToDate(states);
+  const hasLeader = leader !== undefined;
   return [
     learners.includes(node)
       ? action(
           'Make it a voter',
           `You ask to make n${node} a voter.`,
           { change: `promote ${node}` },
-          isLed,
+          hasLeader,
         )
       : action(
           'Make it leader',
           `You ask the leader to transfer leadership to n${node}.`,
           { transfer: node },
-          isLed && leader.node !== node && standing !== 'down' && voters.includes(node),
+          hasLeader && leader.node !== node && status !== 'down' && voters.includes(node),
         ),
     action(
       'Remove it',
       `You ask to remove n${node}.`,
       { change: `remove ${node}` },
-      isLed && [...voters, ...learners].includes(node),
+      hasLeader && [...voters, ...learners].includes(node),
     ),
   ];
 }
@@ -150,7 +155,7 @@ function onMember(states: NodeState[], { node, standing }: NodeState): Action[] 
 function onLink(states: NodeState[], a: number, b: number): Action[] {
   const oneWay = (from: number, to: number) => {
     const [link, way] = [`${from}->${to}`, `n${from} → n${to}`];
-    return states[from - 1].cutOffFrom.includes(to)
+    return states[from - 1].unreachable.includes(to)
       ? action(`Heal ${way}`, `You heal ${way}.`, { heal: link })
       : action(`Cut ${way}`, `You cut ${way}.`, { cut: link });
   };
@@ -162,14 +167,14 @@ function onMessage(flight: Flight, all: Flight[]): Action[] {
   const { from, to, name, sent, kind, text } = flight;
   if (from === 0 || to === 0 || kind === 'lost') return [];
   const waits = kind === 'held';
-  const twins = all.filter(
-    (each) => areTwins(each, flight) && each.kind !== 'lost' && (each.kind === 'held') === waits,
+  const sameSend = all.filter(
+    (each) => isSameSend(each, flight) && each.kind !== 'lost' && (each.kind === 'held') === waits,
   );
-  const place = twins.findIndex((each) => each.text === text);
+  const position = sameSend.findIndex((each) => each.text === text);
   const which = {
     link: `${from}->${to}`,
     sent_in: sent,
-    ...(place > 0 ? { number: place + 1 } : {}),
+    ...(position > 0 ? { number: position + 1 } : {}),
   };
   const message = `${name.replaceAll('_', ' ')} from n${from} to n${to}`;
   const then = (label: string, verb: string, more = ''): Action => {
@@ -177,7 +182,7 @@ function onMessage(flight: Flight, all: Flight[]): Action[] {
     if (waits) return action(label, note, { [verb]: name, ...which });
     return {
       label,
-      applies: true,
+      enabled: true,
       steps: [
         { note, intercept: name, ...which },
         { [verb]: name, newest: true },
@@ -205,14 +210,14 @@ export function actionsOn(subject: Subject, cursor: Cursor, stage: Stage): Actio
   if (!state) return [];
   if (subject.kind === 'link') return onLink(states, subject.node, subject.other);
   if (subject.kind === 'entry') return whole ? [rot(cursor, state, subject.index)] : [];
-  const ofWhole = whole ? [...onMember(states, state), ...onDisk(cursor, state)] : [];
+  const fullNodeActions = whole ? [...onMember(states, state), ...onDisk(cursor, state)] : [];
   return [
     ...onProcess(
       state,
       states.some(({ lease }) => lease > 0),
     ),
     ...onLinksOf(states, state),
-    ...ofWhole,
+    ...fullNodeActions,
   ];
 }
 

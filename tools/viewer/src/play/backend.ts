@@ -41,9 +41,9 @@ export class Backend {
   }
 
   /** Kills the worker and rejects its task with this message. The next task starts a new worker. */
-  stop(sentence: string): void {
+  stop(reason: string): void {
     this.worker?.terminate();
     this.worker = undefined;
-    this.fail(new Error(sentence));
+    this.fail(new Error(reason));
   }
 }

@@ -8,7 +8,7 @@ export interface Challenge {
   goal: string;
   hint: string;
   /** The takeaway shown once it is solved. */
-  moral: string;
+  takeaway: string;
   scenario: Scenario;
   /** The first event at which the goal is reached. */
   reachedAt(run: Run): number | undefined;
@@ -22,7 +22,7 @@ const withTimersHeld = (scenario: Scenario): Scenario => ({
   script: [...scenario.script, { by_hand: ['timers'] }],
 });
 
-const brokenAt = (run: Run) =>
+const violationAt = (run: Run) =>
   run.failed && run.head.run.verdict !== 'liveness' ? run.events : undefined;
 
 export const CHALLENGES: Challenge[] = [
@@ -30,14 +30,13 @@ export const CHALLENGES: Challenge[] = [
     title: 'Outlive the leader',
     goal: 'Crash the leader. Then get an OK for a SET while it is still down.',
     hint: 'Click the leader, and choose Crash. Wait for a new leader, and press Send.',
-    moral: 'A majority is enough to elect a leader and to commit.',
+    takeaway: 'A majority is enough to elect a leader and to commit.',
     scenario: cluster('core', 3, 1),
     reachedAt: (run) =>
       [...run.column('call_returned')].find((event) => {
         if (!/^M?SET.*: ok, OK$/is.test(run.textOf(event))) return false;
         const states = nodesAt(run, event);
-        const isDown = (won: number) =>
-          won < event && states[run.node[won] - 1].standing === 'down';
+        const isDown = (won: number) => won < event && states[run.node[won] - 1].status === 'down';
         return leaderAmong(states) && run.elections.some(isDown);
       }),
   },
@@ -45,18 +44,18 @@ export const CHALLENGES: Challenge[] = [
     title: 'Two leaders',
     goal: 'Make two nodes believe at the same time that they lead.',
     hint: 'A leader learns of a new term only by a message. Draw a line across its links.',
-    moral: 'They lead different terms, and the older one can commit nothing. Try it.',
+    takeaway: 'They lead different terms, and the older one can commit nothing. Try it.',
     scenario: withNode(cluster('core', 5, 1), { check_quorum: false }),
     reachedAt: (run) =>
       run.elections.find(
-        (event) => nodesAt(run, event).filter(({ standing }) => standing === 'leader').length > 1,
+        (event) => nodesAt(run, event).filter(({ status }) => status === 'leader').length > 1,
       ),
   },
   {
     title: 'The shorter log wins',
     goal: 'Elect a node whose log is shorter than that of another node.',
     hint: 'Pause. Cut the leader off, and send it a SET that it cannot replicate. Then play.',
-    moral: 'A leader needs all committed entries, and no others.',
+    takeaway: 'A leader needs all committed entries, and no others.',
     scenario: cluster('core', 3, 1),
     reachedAt: (run) =>
       run.elections.find((event) => {
@@ -70,9 +69,9 @@ export const CHALLENGES: Challenge[] = [
     hint:
       'Let the disk of a follower lie, and write. Then cut the power of that node, and ' +
       'restart it.',
-    moral: 'Raft relies on fsync. It cannot be durable on a disk that drops synced writes.',
+    takeaway: 'Raft relies on fsync. It cannot be durable on a disk that drops synced writes.',
     scenario: cluster('core', 3, 1),
-    reachedAt: brokenAt,
+    reachedAt: violationAt,
   },
   {
     title: 'Figure 8',
@@ -83,9 +82,9 @@ export const CHALLENGES: Challenge[] = [
       'Give the leader an entry that only it has. Do the same with a second leader, and ' +
       'leave that one cut off. Elect the first again, so that it commits its entry. Then ' +
       'elect the second.',
-    moral: 'So a leader counts replicas only for an entry of its own term.',
+    takeaway: 'So a leader counts replicas only for an entry of its own term.',
     // Ignore the unsafe commit itself, or the run would fail before an entry is lost.
     scenario: { ...withTimersHeld(cluster('commit', 3, 1)), waive: ['commit_restriction'] },
-    reachedAt: brokenAt,
+    reachedAt: violationAt,
   },
 ];

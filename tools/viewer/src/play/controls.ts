@@ -7,9 +7,9 @@ import type { Play } from '../model/run.ts';
 import { command } from './actions.ts';
 import { CHALLENGES } from './challenges.ts';
 import { lastAnswer } from './headline.ts';
-import { CODES, type Step } from './setups.ts';
+import { IMPLEMENTATIONS, type Step } from './setups.ts';
 
-export interface Orders {
+export interface PlaygroundCommands {
   act(steps: Step[]): void;
   /** Starts a challenge, or free play for 0. */
   challenge(number: number): void;
@@ -23,7 +23,7 @@ const select = (name: string, all: string[][]) =>
 const line = (...parts: HTMLElement[]) => element('div', { class: 'line' }, ...parts);
 
 export class Controls {
-  readonly code = select('What the nodes run', Object.entries(CODES));
+  readonly code = select('What the nodes run', Object.entries(IMPLEMENTATIONS));
   readonly size = select(
     'Size of the cluster',
     [5, 3].map((nodes) => [`${nodes}`, `${nodes} nodes`]),
@@ -37,7 +37,7 @@ export class Controls {
   private readonly help = element('details', {}, element('summary', {}, 'Hint'), this.hint);
   private readonly next = button(
     'Next challenge',
-    () => this.orders.challenge(+this.challenge.value + 1),
+    () => this.commands.challenge(+this.challenge.value + 1),
     { class: 'main' },
   );
   private readonly words = element('input', {
@@ -51,7 +51,7 @@ export class Controls {
   private readonly to = select('Node that gets the command', []);
   private readonly answer = element('p', { id: 'answer' });
   private readonly heal = button('Heal all links', () =>
-    this.orders.act([{ note: 'You heal all links.', heal: 'all' }]),
+    this.commands.act([{ note: 'You heal all links.', heal: 'all' }]),
   );
   private readonly add = button('Add a member', () => this.addMember());
   private readonly switches = {
@@ -64,7 +64,7 @@ export class Controls {
     timers: this.toggle('Hold timers', (on) => [
       {
         note: on ? 'A timer fires only when you fire it.' : 'Timers fire by themselves.',
-        by_hand: this.byHand(on, this.mark?.by_hand.includes('messages')),
+        by_hand: this.manualControls(on, this.mark?.by_hand.includes('messages')),
       },
     ]),
     messages: this.toggle('Hold messages', (on) => [
@@ -72,7 +72,7 @@ export class Controls {
         note: on
           ? 'New messages wait until you deliver them.'
           : 'Messages are delivered automatically.',
-        by_hand: this.byHand(this.mark?.by_hand.includes('timers'), on),
+        by_hand: this.manualControls(this.mark?.by_hand.includes('timers'), on),
       },
       ...(on ? [] : [{ release: 'any', optional: true }]),
     ]),
@@ -83,7 +83,7 @@ export class Controls {
     line(this.code),
     line(
       this.size,
-      button('Find it for me', () => this.orders.find(), {
+      button('Find it for me', () => this.commands.find(), {
         title: 'Try random runs until one violates a property',
       }),
     ),
@@ -93,7 +93,7 @@ export class Controls {
   private mark: Play['marks'][number] | undefined;
   private spare: number | undefined;
 
-  constructor(private readonly orders: Orders) {
+  constructor(private readonly commands: PlaygroundCommands) {
     const send = element('button', { type: 'submit', class: 'main' }, 'Send');
     const form = element(
       'form',
@@ -103,11 +103,11 @@ export class Controls {
     );
     form.onsubmit = (event) => {
       event.preventDefault();
-      const usual =
-        leaderAmong(this.states) ?? this.states.find(({ standing }) => standing !== 'down');
-      orders.act(command(this.words.value, +this.to.value || (usual?.node ?? 1)));
+      const defaultTarget =
+        leaderAmong(this.states) ?? this.states.find(({ status }) => status !== 'down');
+      commands.act(command(this.words.value, +this.to.value || (defaultTarget?.node ?? 1)));
     };
-    const begin = () => orders.challenge(+this.challenge.value);
+    const begin = () => commands.challenge(+this.challenge.value);
     for (const choice of [this.challenge, this.code, this.size]) choice.onchange = begin;
     this.parts = [
       element(
@@ -127,26 +127,26 @@ export class Controls {
         this.switches.chaos,
         this.add,
         this.switches.timers,
-        button('List messages', () => orders.listMessages()),
+        button('List messages', () => commands.listMessages()),
         this.switches.messages,
       ),
     ];
   }
 
   private toggle(name: string, stepsOf: (on: boolean) => Step[]): HTMLElement {
-    const made: HTMLElement = button(
+    const created: HTMLElement = button(
       name,
-      () => this.orders.act(stepsOf(made.ariaChecked !== 'true')),
+      () => this.commands.act(stepsOf(created.ariaChecked !== 'true')),
       { role: 'switch', 'aria-checked': 'false' },
     );
-    return made;
+    return created;
   }
-  private byHand(timers = false, messages = false): string[] {
+  private manualControls(timers = false, messages = false): string[] {
     return [...(timers ? ['timers'] : []), ...(messages ? ['messages'] : [])];
   }
   private addMember(): void {
     const note = `You ask to add n${this.spare}. It is a learner until you make it a voter.`;
-    this.orders.act([{ note, change: `add ${this.spare}` }]);
+    this.commands.act([{ note, change: `add ${this.spare}` }]);
   }
 
   setChallenge(number: number): void {
@@ -155,8 +155,8 @@ export class Controls {
   }
 
   showGoal(number: number, isSolved: boolean): void {
-    const { goal = '', hint = '', moral = '' } = CHALLENGES[number - 1] ?? {};
-    setText(this.goal, isSolved ? `✓ Solved. ${moral}` : goal);
+    const { goal = '', hint = '', takeaway = '' } = CHALLENGES[number - 1] ?? {};
+    setText(this.goal, isSolved ? `✓ Solved. ${takeaway}` : goal);
     setText(this.hint, hint);
     this.goal.classList.toggle('passed', isSolved);
     this.setup.hidden = number !== 0;
@@ -173,10 +173,10 @@ export class Controls {
     const isMember = (node: number) =>
       states.some(({ voters, learners }) => [...voters, ...learners].includes(node));
     this.spare = states.find(
-      ({ node, standing }) => node > play.founders && standing === 'waiting' && !isMember(node),
+      ({ node, status }) => node > play.founders && status === 'waiting' && !isMember(node),
     )?.node;
     this.add.disabled = !this.spare || !leaderAmong(states);
-    this.heal.disabled = states.every(({ cutOffFrom }) => cutOffFrom.length === 0);
+    this.heal.disabled = states.every(({ unreachable }) => unreachable.length === 0);
     this.switches.chaos.ariaChecked = `${this.mark?.chaos === true}`;
     this.switches.timers.ariaChecked = `${this.mark?.by_hand.includes('timers') === true}`;
     this.switches.messages.ariaChecked = `${this.mark?.holds === true}`;

@@ -1,13 +1,13 @@
 // The caption of the playground: the last action, election, fault or answer.
 import type { Cursor } from '../model/cursor.ts';
-import { answerOf, sentenceOf } from '../model/describe.ts';
+import { answerOf, describeEvent } from '../model/describe.ts';
 import { nodesAt } from '../model/moment.ts';
-import { after } from '../model/run.ts';
+import { upperBound } from '../model/run.ts';
 
-const LETTERS_MAX = 400;
+const CHARACTERS_MAX = 400;
 export const TAKEN_OVER = 'You take over. Click a node to act, and press Play.';
 const HELD = ' No timer fires by itself until you switch off "Hold timers".';
-const INVITATION =
+const INTRO_TEXT =
   'Click a node or a message to act on it. Draw across links to cut them. Drag the ' +
   'slider to go back in time.';
 
@@ -19,7 +19,7 @@ export function lastAnswer({ run, event }: Cursor): number {
 
 export function headlineAt(cursor: Cursor): string {
   const { run, event, moment } = cursor;
-  const lastOf = (events: Uint32Array) => events[after(events, event) - 1] ?? 0;
+  const lastOf = (events: Uint32Array) => events[upperBound(events, event) - 1] ?? 0;
   const note = run.head.notes
     .slice(0, moment.notes - 1)
     .filter(({ kind }) => kind !== 'remark')
@@ -31,12 +31,12 @@ export function headlineAt(cursor: Cursor): string {
   if (note && note.time >= run.time[newest]) {
     const isHeld =
       note.text === TAKEN_OVER && run.head.play?.marks.at(-1)?.by_hand.includes('timers');
-    return note.text.slice(0, LETTERS_MAX) + (isHeld ? HELD : '');
+    return note.text.slice(0, CHARACTERS_MAX) + (isHeld ? HELD : '');
   }
-  if (newest === 0 || (!note && newest === run.elections[0])) return INVITATION;
-  if (newest === answer) return answerOf(run, answer).slice(0, LETTERS_MAX);
+  if (newest === 0 || (!note && newest === run.elections[0])) return INTRO_TEXT;
+  if (newest === answer) return answerOf(run, answer).slice(0, CHARACTERS_MAX);
   if (newest === fault)
-    return `At ${(run.time[fault] / 1e6).toFixed(1)} s: ${sentenceOf(run, fault)}`;
+    return `At ${(run.time[fault] / 1e6).toFixed(1)} s: ${describeEvent(run, fault)}`;
   const { node, term } = nodesAt(run, election)[run.node[election] - 1];
   return `n${node} has won the election of term ${term}.`;
 }

@@ -1,9 +1,9 @@
 // Entry point of the playground. Opens the scenario from the URL or the file, or a new cluster.
-import { complain, onFile, takeText } from '../app/start.ts';
+import { showError, onFile, takeEmbeddedText } from '../app/start.ts';
 import { inflated } from '../base/packing.ts';
 import { Backend } from './backend.ts';
 import { CHALLENGES } from './challenges.ts';
-import { Playground, type Opening } from './playground.ts';
+import { Playground, type OpenRequest } from './playground.ts';
 
 const BYTES_MAX = 4 << 20; // the general limit for scenario files
 
@@ -15,22 +15,22 @@ async function textIn(packed: string): Promise<string> {
   }
 }
 
-async function readLink(said: URLSearchParams): Promise<Opening> {
+async function readLink(params: URLSearchParams): Promise<OpenRequest> {
   const numbers = (name: string, form: RegExp) =>
     form
-      .exec(said.get(name) ?? '')
+      .exec(params.get(name) ?? '')
       ?.slice(1)
       .map(Number);
   const [challenge] = numbers('challenge', /^(\d)$/) ?? [0];
   return {
-    text: await textIn(said.get('run') ?? ''),
+    text: await textIn(params.get('run') ?? ''),
     challenge: challenge <= CHALLENGES.length ? challenge : 0,
     time: numbers('t', /^(\d{1,15})$/)?.[0],
     take: numbers('take', /^(\d{1,9}),(\d{1,9}|Infinity),(\d{1,15})$/),
   };
 }
 
-async function readFile(file: File): Promise<Opening> {
+async function readFile(file: File): Promise<OpenRequest> {
   if (file.size > BYTES_MAX) throw new Error(`${file.name} exceeds the 4 MiB limit for scenarios`);
   const bytes = await file.arrayBuffer();
   try {
@@ -41,14 +41,14 @@ async function readFile(file: File): Promise<Opening> {
 }
 
 async function begin(): Promise<void> {
-  const scenario = takeText('run');
+  const scenario = takeEmbeddedText('run');
   const playground = new Playground(
-    new Backend(takeText('worker'), await inflated(takeText('simulator'))),
+    new Backend(takeEmbeddedText('worker'), await inflated(takeEmbeddedText('simulator'))),
   );
   Object.assign(window, { playground }); // for tests
   const start = () => {
-    const said = new URLSearchParams(location.hash.slice(1));
-    if (said.has('run')) playground.open(() => readLink(said));
+    const params = new URLSearchParams(location.hash.slice(1));
+    if (params.has('run')) playground.open(() => readLink(params));
     else if (scenario) playground.open(async () => ({ text: await textIn(scenario) }));
     else playground.challenge(0);
   };
@@ -57,4 +57,4 @@ async function begin(): Promise<void> {
   start();
 }
 
-begin().catch(complain);
+begin().catch(showError);

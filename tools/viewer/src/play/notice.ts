@@ -1,44 +1,47 @@
 // A notification bar for errors, and for simulator progress with a Stop button.
 import { button, element, setText } from '../base/dom.ts';
 
-const PATIENCE = 400; // milliseconds before progress is shown
-const LETTERS_MAX = 500;
+const PROGRESS_DELAY_MS = 400; // milliseconds before progress is shown
+const CHARACTERS_MAX = 500;
 
 export class Notice {
   private readonly text = element('span');
-  private readonly end = button('', () => (this.works ? this.stop() : this.hide()));
-  private readonly place = element(
+  private readonly end = button('', () => (this.isBusy ? this.stop() : this.hide()));
+  private readonly container = element(
     'div',
     { id: 'notice', role: 'alert', hidden: '' },
     this.text,
     this.end,
   );
-  private works = false;
+  private isBusy = false;
 
   constructor(private readonly stop: () => void) {
-    document.body.append(this.place);
+    document.body.append(this.container);
   }
 
-  say(text: string, works = false): void {
-    this.works = works;
-    setText(this.text, text.slice(0, LETTERS_MAX));
-    setText(this.end, works ? 'Stop' : 'Close');
-    this.place.hidden = false;
+  showStatus(text: string, isBusy = false): void {
+    this.isBusy = isBusy;
+    setText(this.text, text.slice(0, CHARACTERS_MAX));
+    setText(this.end, isBusy ? 'Stop' : 'Close');
+    this.container.hidden = false;
   }
   hide(): void {
-    this.place.hidden = true;
-    this.works = false;
+    this.container.hidden = true;
+    this.isBusy = false;
   }
 
   /** Shows the error of `work`, if it fails. Returns whether it has succeeded. */
   async during(work: () => Promise<void>): Promise<boolean> {
-    const timer = setTimeout(() => this.place.hidden && this.say('Simulating ...', true), PATIENCE);
+    const timer = setTimeout(
+      () => this.container.hidden && this.showStatus('Simulating ...', true),
+      PROGRESS_DELAY_MS,
+    );
     try {
       await work();
-      if (this.works) this.hide();
+      if (this.isBusy) this.hide();
       return true;
     } catch (error) {
-      this.say(`Failed: ${(error as Error).message}.`);
+      this.showStatus(`Failed: ${(error as Error).message}.`);
       return false;
     } finally {
       clearTimeout(timer);

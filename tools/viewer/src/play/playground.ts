@@ -1,6 +1,6 @@
 // The playground: a viewer whose run comes from the simulator, and changes with each action.
 import { showRun } from '../app/start.ts';
-import type { Guide, Viewer } from '../app/viewer.ts';
+import type { ViewerHooks, Viewer } from '../app/viewer.ts';
 import { button, byId, element } from '../base/dom.ts';
 import { asLink } from '../base/packing.ts';
 import type { Cursor } from '../model/cursor.ts';
@@ -9,18 +9,18 @@ import type { Play, Run } from '../model/run.ts';
 import { actionsOn, toggleLinks } from './actions.ts';
 import type { Backend } from './backend.ts';
 import { CHALLENGES } from './challenges.ts';
-import { Controls, type Orders } from './controls.ts';
+import { Controls, type PlaygroundCommands } from './controls.ts';
 import { headlineAt, TAKEN_OVER } from './headline.ts';
 import { Notice } from './notice.ts';
-import { cluster, codeIn, programOf, randomWorld, type Step } from './setups.ts';
+import { cluster, implementationIn, programOf, randomWorld, type Step } from './setups.ts';
 
 /** More time is simulated when the cursor is this near to the end, in microseconds. */
 const NEAR_END = 1_000_000;
 /** Playback of a discovered failure starts this many steps before it. */
-const RUN_UP = 12;
+const LEAD_IN_STEPS = 12;
 const FILE = 'playground.json';
 
-export interface Opening {
+export interface OpenRequest {
   text: string;
   challenge?: number;
   /** The initial cursor time. */
@@ -29,14 +29,14 @@ export interface Opening {
   take?: number[];
 }
 
-export class Playground implements Guide, Orders {
+export class Playground implements ViewerHooks, PlaygroundCommands {
   private viewer!: Viewer;
   private readonly controls = new Controls(this);
   private readonly notice = new Notice(() => this.backend.stop('you have stopped the simulator'));
   /** The tail of the task queue. Tasks run sequentially. */
   private queue: Promise<unknown> = Promise.resolve();
-  private orders = 0; // user requests in flight
-  private extends = false;
+  private pendingRequests = 0; // user requests in flight
+  private isExtending = false;
   private link = '';
   private goal = 0;
   private reachedAt: number | undefined;
@@ -53,21 +53,21 @@ export class Playground implements Guide, Orders {
     this.queue = done;
     return done;
   }
-  private async order(work: () => Promise<void>): Promise<void> {
-    if (this.orders++ === 0) this.notice.hide();
+  private async runRequest(work: () => Promise<void>): Promise<void> {
+    if (this.pendingRequests++ === 0) this.notice.hide();
     const hasSucceeded = await this.enqueue(work);
     // If the first load fails, show a default cluster under the error message.
     if (!hasSucceeded && !this.viewer) await this.enqueue(() => this.begin(0));
-    this.orders -= 1;
+    this.pendingRequests -= 1;
   }
 
   // ---- Another run -----------------------------------------------------------------------------
 
-  open(read: () => Promise<Opening>): void {
-    void this.order(async () => this.show(await read()));
+  open(read: () => Promise<OpenRequest>): void {
+    void this.runRequest(async () => this.show(await read()));
   }
   challenge(number: number): void {
-    void this.order(() => this.begin(number));
+    void this.runRequest(() => this.begin(number));
   }
 
   private async begin(challenge: number): Promise<void> {
@@ -76,51 +76,51 @@ export class Playground implements Guide, Orders {
       CHALLENGES[challenge - 1]?.scenario ?? cluster(code.value, +size.value, ++this.seed);
     await this.show({ text: JSON.stringify(scenario), challenge, time: Infinity });
     await this.extend();
-    if (!this.viewer.player.still.matches) this.viewer.togglePlay();
+    if (!this.viewer.player.reducedMotion.matches) this.viewer.togglePlay();
   }
 
   find(): void {
-    void this.order(async () => {
+    void this.runRequest(async () => {
       const world = randomWorld(this.controls.code.value);
       let tried = { seed: 0, fails: false };
       while (!tried.fails) {
-        this.notice.say(`${tried.seed} random runs have passed so far.`, true);
+        this.notice.showStatus(`${tried.seed} random runs have passed so far.`, true);
         const task = { kind: 'find', text: JSON.stringify(world), seed: tried.seed + 1 } as const;
         tried = (await this.backend.ask(task)).tried ?? tried;
       }
       await this.show({ text: JSON.stringify({ ...world, seed: tried.seed }) });
-      this.viewer.step(-RUN_UP);
+      this.viewer.step(-LEAD_IN_STEPS);
       this.viewer.togglePlay();
-      this.viewer.say(`Seed ${tried.seed} violates a property.`);
+      this.viewer.showStatus(`Seed ${tried.seed} violates a property.`);
     });
   }
 
-  private async show({ text, challenge = 0, time, take }: Opening): Promise<void> {
+  private async show({ text, challenge = 0, time, take }: OpenRequest): Promise<void> {
     const steps = JSON.stringify([{ note: TAKEN_OVER }]);
     const run = await this.backend.run(
       take ? { kind: 'act', text, moment: take, steps } : { kind: 'open', text },
     );
     this.goal = challenge;
-    await this.study(run);
+    await this.updateLinkAndGoal(run);
     const focused = document.activeElement;
     this.viewer = showRun(run, this.viewer);
-    this.furnish();
+    this.attachControls();
     if (focused instanceof HTMLElement) focused.focus({ preventScroll: true });
     this.controls.setChallenge(challenge);
-    this.controls.code.value = codeIn(text);
+    this.controls.code.value = implementationIn(text);
     this.controls.size.value = this.play.founders < 5 ? '3' : '5';
-    this.viewer.goOnWith(run, run.head.acted_at ?? time);
+    this.viewer.continueWith(run, run.head.acted_at ?? time);
   }
 
-  private async study(run: Run): Promise<void> {
+  private async updateLinkAndGoal(run: Run): Promise<void> {
     this.link = await asLink(run.head.play?.text ?? '');
     this.reachedAt = CHALLENGES[this.goal - 1]?.reachedAt(run);
   }
 
-  private furnish(): void {
+  private attachControls(): void {
     const { viewer } = this;
     const { stage } = viewer;
-    viewer.guide = this;
+    viewer.hooks = this;
     byId('side').className = 'live play';
     byId('side').append(...this.controls.parts);
     byId('said').after(
@@ -129,9 +129,9 @@ export class Playground implements Guide, Orders {
       button('Copy link', () => viewer.copyLink()),
     );
     stage.actionsOn = (subject) => ({
-      offers: actionsOn(subject, viewer.cursor, stage).map(({ label, applies, steps }) => ({
+      menuActions: actionsOn(subject, viewer.cursor, stage).map(({ label, enabled, steps }) => ({
         label,
-        applies,
+        enabled,
         act: () => this.act(steps),
       })),
     });
@@ -144,7 +144,7 @@ export class Playground implements Guide, Orders {
   // ---- This run --------------------------------------------------------------------------------
 
   act(steps: Step[]): void {
-    void this.order(async () => {
+    void this.runRequest(async () => {
       const {
         moment: { event, notes },
         time,
@@ -155,11 +155,11 @@ export class Playground implements Guide, Orders {
         moment: [event, notes, time],
         steps: JSON.stringify(steps),
       });
-      await this.study(run);
+      await this.updateLinkAndGoal(run);
       const { acted_at: actedAt = 0 } = run.head;
-      this.viewer.goOnWith(run, actedAt);
+      this.viewer.continueWith(run, actedAt);
       const idle = this.viewer.player.playing ? '' : 'Paused until you press Play.';
-      this.viewer.say(
+      this.viewer.showStatus(
         actedAt + 1 < time ? 'The action was applied at the end of the script.' : idle,
       );
     });
@@ -168,8 +168,8 @@ export class Playground implements Guide, Orders {
   private async extend(): Promise<void> {
     if (!this.play.open) return;
     const run = await this.backend.run({ kind: 'extend', text: this.play.text });
-    await this.study(run);
-    this.viewer.goOnWith(run);
+    await this.updateLinkAndGoal(run);
+    this.viewer.continueWith(run);
   }
 
   listMessages(): void {
@@ -182,8 +182,8 @@ export class Playground implements Guide, Orders {
     const href = URL.createObjectURL(new Blob([text], { type: 'application/json' }));
     element('a', { href, download: FILE }).click();
     URL.revokeObjectURL(href);
-    this.notice.say(
-      `To reproduce this run (digest ${digest}): ${programOf(codeIn(text))} sim run ${FILE}`,
+    this.notice.showStatus(
+      `To reproduce this run (digest ${digest}): ${programOf(implementationIn(text))} sim run ${FILE}`,
     );
   }
 
@@ -191,7 +191,7 @@ export class Playground implements Guide, Orders {
     return this.goal === 0 ? this.link : `${this.link}&challenge=${this.goal}`;
   }
   waits(): boolean {
-    return this.orders > 0;
+    return this.pendingRequests > 0;
   }
 
   frame(cursor: Cursor): string {
@@ -199,10 +199,10 @@ export class Playground implements Guide, Orders {
     this.controls.show(cursor, play, viewer.stage.nodes || play.founders);
     this.controls.showGoal(this.goal, cursor.event >= (this.reachedAt ?? Infinity));
     const needsMore = viewer.player.playing ? play.end - cursor.time < NEAR_END : cursor.atEnd;
-    if (needsMore && play.open && !this.extends && !this.waits()) {
-      this.extends = true;
+    if (needsMore && play.open && !this.isExtending && !this.waits()) {
+      this.isExtending = true;
       void this.enqueue(() => this.extend()).then((hasSucceeded) => {
-        this.extends = false;
+        this.isExtending = false;
         if (!hasSucceeded) play.open = false;
       });
     }

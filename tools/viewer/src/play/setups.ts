@@ -13,7 +13,7 @@ const MISTAKES: Record<string, string> = {
 };
 
 /** The implementations that the nodes can run. */
-export const CODES: Record<string, string> = {
+export const IMPLEMENTATIONS: Record<string, string> = {
   core: 'The real core',
   leases: 'The real core, with leases',
   lies: 'The real core, on disks that lie',
@@ -62,14 +62,14 @@ function fileOf(text: string): Partial<Scenario> {
 export function mistakeIn(text: string): string | undefined {
   const { program } = fileOf(text);
   if (program === undefined) return undefined;
-  const code = Object.keys(CODES)
+  const code = Object.keys(IMPLEMENTATIONS)
     .filter(isExample)
     .find((each) => programOf(each) === program);
   if (!code) throw new Error('this scenario tests a program that the playground does not have');
   return code === 'plain' ? '' : code;
 }
 
-export function codeIn(text: string): string {
+export function implementationIn(text: string): string {
   const mistake = mistakeIn(text);
   if (mistake !== undefined) return mistake || 'plain';
   const { node, script } = fileOf(text);

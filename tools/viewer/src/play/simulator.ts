@@ -4,23 +4,23 @@ interface Exports {
   memory: WebAssembly.Memory;
   _initialize(): void;
   begin(isExample: boolean): void;
-  room(text: number, size: number): number;
+  inputBuffer(text: number, size: number): number;
   answer(): number;
   answerSize(): number;
   open(): number;
   extend(): number;
   act(event: number, notes: number, microseconds: bigint): number;
-  judge(seed: number): number;
+  runSeed(seed: number): number;
 }
 
 /** The simulator rejected its input but is still usable. Any other error is fatal to it. */
-export class Refusal extends Error {}
+export class RejectedInput extends Error {}
 
 const U32_MAX = 2 ** 32 - 1;
 const BAD_DESCRIPTOR = 8; // WASI's EBADF
 
 export class Simulator {
-  private readonly code: Exports;
+  private readonly wasm: Exports;
   private printed = '';
 
   /** With a `mistake`, which may be empty, the nodes run the Raft of examples/my_raft.cpp. */
@@ -39,39 +39,39 @@ export class Simulator {
       return 0;
     };
     const instance = new WebAssembly.Instance(module, { wasi_snapshot_preview1: system });
-    this.code = instance.exports as unknown as Exports;
-    this.code._initialize();
-    this.put([mistake ?? '']);
-    this.code.begin(mistake !== undefined);
+    this.wasm = instance.exports as unknown as Exports;
+    this.wasm._initialize();
+    this.writeInputs([mistake ?? '']);
+    this.wasm.begin(mistake !== undefined);
   }
 
   get bytes(): number {
-    return this.code.memory.buffer.byteLength;
+    return this.wasm.memory.buffer.byteLength;
   }
 
   open(text: string): ArrayBuffer {
-    return this.call([text], () => this.code.open());
+    return this.call([text], () => this.wasm.open());
   }
   extend(text: string): ArrayBuffer {
-    return this.call([text], () => this.code.extend());
+    return this.call([text], () => this.wasm.extend());
   }
   act(text: string, [event, notes, time]: number[], steps: string): ArrayBuffer {
     const microseconds = BigInt(Math.floor(time));
     return this.call([text, steps], () =>
-      this.code.act(event, Math.min(notes, U32_MAX), microseconds),
+      this.wasm.act(event, Math.min(notes, U32_MAX), microseconds),
     );
   }
-  judge(text: string, seed: number): { verdict: string; digest: string } {
-    const answer = this.call([text], () => this.code.judge(seed));
+  runSeed(text: string, seed: number): { verdict: string; digest: string } {
+    const answer = this.call([text], () => this.wasm.runSeed(seed));
     const [verdict, digest] = new TextDecoder().decode(answer).split(' ');
     return { verdict, digest };
   }
 
   private get view(): DataView {
-    return new DataView(this.code.memory.buffer);
+    return new DataView(this.wasm.memory.buffer);
   }
   private copy(at: number, size: number): ArrayBuffer {
-    return this.code.memory.buffer.slice(at, at + size);
+    return this.wasm.memory.buffer.slice(at, at + size);
   }
 
   private print(parts: number, count: number): number {
@@ -84,24 +84,24 @@ export class Simulator {
     return written;
   }
 
-  private put(texts: string[]): void {
-    texts.forEach((text, place) => {
+  private writeInputs(texts: string[]): void {
+    texts.forEach((text, position) => {
       const bytes = new TextEncoder().encode(text);
-      const at = this.code.room(place, bytes.length);
-      new Uint8Array(this.code.memory.buffer).set(bytes, at);
+      const at = this.wasm.inputBuffer(position, bytes.length);
+      new Uint8Array(this.wasm.memory.buffer).set(bytes, at);
     });
   }
 
   private call(texts: string[], run: () => number): ArrayBuffer {
-    this.put(texts);
+    this.writeInputs(texts);
     let hasSucceeded: number;
     try {
       hasSucceeded = run();
     } catch (error) {
       throw new Error(`the simulator has stopped: ${this.printed || error}`, { cause: error });
     }
-    const answer = this.copy(this.code.answer(), this.code.answerSize());
-    if (!hasSucceeded) throw new Refusal(new TextDecoder().decode(answer));
+    const answer = this.copy(this.wasm.answer(), this.wasm.answerSize());
+    if (!hasSucceeded) throw new RejectedInput(new TextDecoder().decode(answer));
     return answer;
   }
 }

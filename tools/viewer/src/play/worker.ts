@@ -1,5 +1,5 @@
 // The simulator's web worker. The first message is the WebAssembly binary; the rest are tasks.
-import { Refusal, Simulator } from './simulator.ts';
+import { RejectedInput, Simulator } from './simulator.ts';
 
 export type Task = { text: string; mistake?: string } & (
   | { kind: 'open' | 'extend' }
@@ -14,7 +14,7 @@ export interface Result {
   memory?: number; // bytes
 }
 
-const SEARCH_PART = 200; // milliseconds
+const SEARCH_SLICE_MS = 200; // milliseconds
 
 let module: WebAssembly.Module;
 let simulator: Simulator | undefined;
@@ -22,9 +22,9 @@ let simulator: Simulator | undefined;
 function perform(by: Simulator, task: Task): Result {
   if (task.kind === 'act') return { run: by.act(task.text, task.moment, task.steps) };
   if (task.kind !== 'find') return { run: by[task.kind](task.text) };
-  const end = performance.now() + SEARCH_PART;
+  const end = performance.now() + SEARCH_SLICE_MS;
   for (let { seed } = task; ; ++seed) {
-    const fails = by.judge(task.text, seed).verdict !== 'pass';
+    const fails = by.runSeed(task.text, seed).verdict !== 'pass';
     if (fails || performance.now() > end) return { tried: { seed, fails } };
   }
 }
@@ -40,7 +40,7 @@ self.onmessage = ({ data }: MessageEvent<ArrayBuffer | Task>) => {
     const result = { ...perform(simulator, data), memory: simulator.bytes };
     postMessage(result, { transfer: result.run ? [result.run] : [] });
   } catch (error) {
-    if (!(error instanceof Refusal)) simulator = undefined;
+    if (!(error instanceof RejectedInput)) simulator = undefined;
     postMessage({ error: (error as Error).message });
   }
 };

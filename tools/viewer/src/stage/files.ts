@@ -35,7 +35,7 @@ function shortName({ name }: FileState): string {
 
 export function fileChips(files: FileState[], state: NodeState, keys: KeyState[]): HTMLElement[] {
   const names: typeof WORK =
-    state.standing === 'leader' ? { ...WORK, install: 'sends its snapshot' } : WORK;
+    state.status === 'leader' ? { ...WORK, install: 'sends its snapshot' } : WORK;
   const works = [...new Set(state.work.map((work) => names[work]))];
   const chips = works.map((work) => chip(work, work.startsWith('disk') ? 'damaged' : 'work'));
   const damaged = files.filter((file) => file.damaged);
@@ -47,7 +47,7 @@ export function fileChips(files: FileState[], state: NodeState, keys: KeyState[]
   const texts = keys.map(keyText);
   if (texts.length === 1 || (texts.length > 1 && texts.join('   ').length <= KEY_LETTERS_MAX)) {
     chips.push(...texts.map((text) => chip(text, 'key')));
-  } else if (state.keys > 1 && state.standing !== 'down') {
+  } else if (state.keys > 1 && state.status !== 'down') {
     chips.push(chip(`${state.keys} keys`, 'key'));
   }
   for (const [begin, kind] of Object.entries(KINDS)) {

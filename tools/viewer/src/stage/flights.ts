@@ -1,13 +1,13 @@
 // Computes the messages in flight at a point in a run.
 import type { Cursor } from '../model/cursor.ts';
 import { nodesAt } from '../model/moment.ts';
-import { after, ROUTINE, type Play, type Run } from '../model/run.ts';
-import { messageIn, type Looks } from './looks.ts';
+import { upperBound, ROUTINE, type Play, type Run } from '../model/run.ts';
+import { messageIn, type MessageStyle } from './message_style.ts';
 
-export interface Flight extends Looks {
+export interface Flight extends MessageStyle {
   from: number; // a node; 0: a client
   to: number;
-  share: number; // progress along its route, from 0 to 1
+  fraction: number; // progress along its route, from 0 to 1
   name: string;
   text: string;
   sent: number; // the sending event, or 0 if a script sent it
@@ -32,21 +32,21 @@ interface Scale {
   lostFor: number;
 }
 
-function inSteps(cursor: Cursor, place: number): Scale {
+function stepScale(cursor: Cursor, position: number): Scale {
   const { run, steps } = cursor;
   return {
-    now: place,
-    first: steps[Math.min(steps.length - 1, Math.ceil(place))],
-    ofEvent: (event) => cursor.placeOf(event),
+    now: position,
+    first: steps[Math.min(steps.length - 1, Math.ceil(position))],
+    ofEvent: (event) => cursor.stepIndexOf(event),
     ofTime: (time) =>
-      time > run.end ? steps.length : cursor.placeOf(run.eventAfter(time) - 1) + 0.5,
-    ofRequest: (event) => cursor.placeOf(event - 1),
+      time > run.end ? steps.length : cursor.stepIndexOf(run.eventAfter(time) - 1) + 0.5,
+    ofRequest: (event) => cursor.stepIndexOf(event - 1),
     longest: Infinity,
     lostFor: LOST_STEPS,
   };
 }
 
-function inTime({ run, event, time }: Cursor, { delay, marks }: Play): Scale {
+function timeScale({ run, event, time }: Cursor, { delay, marks }: Play): Scale {
   const longest = 2 * delay;
   const stepBefore = (at: number) => marks.filter((mark) => mark.event < at).at(-1)?.time ?? 0;
   return {
@@ -60,7 +60,7 @@ function inTime({ run, event, time }: Cursor, { delay, marks }: Play): Scale {
   };
 }
 
-function shareOf({ now, longest }: Scale, begin: number, end: number): number {
+function fractionOf({ now, longest }: Scale, begin: number, end: number): number {
   return Math.min(1, (now - begin) / Math.max(Math.min(end - begin, longest), 0.01));
 }
 
@@ -74,14 +74,14 @@ export function arrivalAt(run: Run, event: number): Flight | undefined {
     run.kindOf(event),
     run.cause[event],
   ];
-  if (peer !== 0) return { from: peer, to, share: 0, sent, ...messageIn(run, '', event) };
+  if (peer !== 0) return { from: peer, to, fraction: 0, sent, ...messageIn(run, '', event) };
   if (kind === 'request_arrived') {
     // Strip the node's reaction, which follows in lower case.
     const [text] = run.textOf(event).split(/; (?=[a-z])/);
     return {
       from: 0,
       to,
-      share: 0,
+      fraction: 0,
       sent,
       name: 'request',
       text,
@@ -98,7 +98,7 @@ export function arrivalAt(run: Run, event: number): Flight | undefined {
   return {
     from,
     to: 0,
-    share: 0,
+    fraction: 0,
     sent,
     name: 'answer',
     text,
@@ -120,7 +120,7 @@ function arriving({ run, event: now }: Cursor, scale: Scale, withRoutine: boolea
     ];
     const hasLeft = run.peer[event] === 0 ? begin < scale.now : begin <= scale.now;
     const flight = hasLeft && scale.now <= end && arrivalAt(run, event);
-    if (flight) flights.push({ ...flight, share: shareOf(scale, begin, end) });
+    if (flight) flights.push({ ...flight, fraction: fractionOf(scale, begin, end) });
     if (flights.length === FLIGHTS_MAX) break;
   }
   return flights;
@@ -128,13 +128,13 @@ function arriving({ run, event: now }: Cursor, scale: Scale, withRoutine: boolea
 
 function inRow(run: Run, table: 'lost_' | 'wait_', at: number): Flight {
   const [sent, to] = [run.column(`${table}event`)[at], run.column(`${table}to`)[at]];
-  return { from: run.node[sent], to, share: 0, sent, ...messageIn(run, table, at) };
+  return { from: run.node[sent], to, fraction: 0, sent, ...messageIn(run, table, at) };
 }
 
-const marked = (flight: Flight, kind: 'lost' | 'held', share: number): Flight => ({
+const marked = (flight: Flight, kind: 'lost' | 'held', fraction: number): Flight => ({
   ...flight,
   kind,
-  share,
+  fraction,
   label: `${kind === 'held' ? 'delayed' : 'lost'}: ${flight.label}`,
 });
 
@@ -146,8 +146,8 @@ function notArriving(cursor: Cursor, scale: Scale): Flight[] {
   );
   const states = nodesAt(run, cursor.moment);
   const flights: Flight[] = [];
-  const until = after(events, cursor.event);
-  for (let at = after(events, cursor.event - LOOK_AHEAD); at < until; ++at) {
+  const until = upperBound(events, cursor.event);
+  for (let at = upperBound(events, cursor.event - LOOK_AHEAD); at < until; ++at) {
     const begin = scale.ofEvent(events[at]);
     if (begin > scale.now) break;
     const end = lasts[at] === 0 ? begin : scale.ofTime(run.time[events[at]] + lasts[at]);
@@ -158,12 +158,12 @@ function notArriving(cursor: Cursor, scale: Scale): Flight[] {
         flights.push(marked(inRow(run, 'lost_', at), 'held', LOST_AT * Math.min(1, age + 0.25)));
     } else if (remains[at] || scale.now <= end + scale.lostFor) {
       const flight = inRow(run, 'lost_', at);
-      const isCut = states[flight.from - 1]?.cutOffFrom.includes(flight.to);
-      const gets =
-        !isCut && (remains[at] || states[flight.to - 1]?.standing === 'down') ? 1 : LOST_AT;
+      const isCut = states[flight.from - 1]?.unreachable.includes(flight.to);
+      const finalFraction =
+        !isCut && (remains[at] || states[flight.to - 1]?.status === 'down') ? 1 : LOST_AT;
       if (remains[at] || scale.now < end)
-        flights.push({ ...flight, share: gets * shareOf(scale, begin, end) });
-      else flights.push(marked(flight, 'lost', gets));
+        flights.push({ ...flight, fraction: finalFraction * fractionOf(scale, begin, end) });
+      else flights.push(marked(flight, 'lost', finalFraction));
     }
   }
   return flights;
@@ -171,16 +171,16 @@ function notArriving(cursor: Cursor, scale: Scale): Flight[] {
 
 /** Messages held by the script, queued on their link with the oldest in front. */
 function waiting({ run, moment }: Cursor, shows: (flight: Flight) => boolean): Flight[] {
-  const hasCome = (end: string, at: number) => {
+  const hasOccurred = (end: string, at: number) => {
     const event = run.column(`wait_${end}`)[at];
     return event === moment.event
       ? run.column(`wait_${end}_note`)[at] <= moment.notes
       : event < moment.event;
   };
   const flights: Flight[] = [];
-  const rows = after(run.column('wait_from'), moment.event);
+  const rows = upperBound(run.column('wait_from'), moment.event);
   for (let at = rows - 1; at >= 0 && flights.length < 4 * FLIGHTS_MAX; --at) {
-    const flight = hasCome('from', at) && !hasCome('until', at) && inRow(run, 'wait_', at);
+    const flight = hasOccurred('from', at) && !hasOccurred('until', at) && inRow(run, 'wait_', at);
     if (flight && shows(flight)) flights.unshift(flight);
   }
   return flights.map((flight) => {
@@ -190,16 +190,16 @@ function waiting({ run, moment }: Cursor, shows: (flight: Flight) => boolean): F
 }
 
 /** Whether both messages have the same sending event, type and destination. */
-export function areTwins(one: Flight, other: Flight): boolean {
+export function isSameSend(one: Flight, other: Flight): boolean {
   return one.sent === other.sent && one.to === other.to && one.name === other.name;
 }
 
 /**
- * `place` is a fractional index into the cursor's steps. The next message to arrive comes first.
+ * `position` is a fractional index into the cursor's steps. The next message to arrive comes first.
  */
-export function flightsAt(cursor: Cursor, place: number, withRoutine: boolean): Flight[] {
+export function flightsAt(cursor: Cursor, position: number, withRoutine: boolean): Flight[] {
   const { play, housekeeping } = cursor.run.head;
-  const scale = play ? inTime(cursor, play) : inSteps(cursor, place);
+  const scale = play ? timeScale(cursor, play) : stepScale(cursor, position);
   const shows = ({ name }: Flight) => withRoutine || !housekeeping.includes(name);
   const flights = [
     ...arriving(cursor, scale, withRoutine),
@@ -207,7 +207,7 @@ export function flightsAt(cursor: Cursor, place: number, withRoutine: boolean): 
   ];
   const held = play ? waiting(cursor, shows) : [];
   const isHeld = (flight: Flight) =>
-    held.some((each) => areTwins(each, flight) && flight.text.startsWith(each.text));
+    held.some((each) => isSameSend(each, flight) && flight.text.startsWith(each.text));
   return [...flights.filter((flight) => !isHeld(flight)), ...held];
 }
 
@@ -235,15 +235,15 @@ export class LiveFlights {
     return this.flights.length > 0;
   }
 
-  /** With `still` (reduced motion), messages are drawn at the midpoint of their route. */
-  now(still: boolean): Flight[] {
+  /** With `reducedMotion` (reduced motion), messages are drawn at the midpoint of their route. */
+  now(reducedMotion: boolean): Flight[] {
     const now = performance.now();
     this.flights = this.flights.filter(({ begins }) => now < begins + LIVE_FLIGHT);
     return this.flights
       .filter(({ begins }) => begins <= now)
       .map(({ flight, begins }) => ({
         ...flight,
-        share: still ? 0.5 : (now - begins) / LIVE_FLIGHT,
+        fraction: reducedMotion ? 0.5 : (now - begins) / LIVE_FLIGHT,
       }));
   }
 }

@@ -10,15 +10,15 @@ export interface Box extends Point {
 
 export interface Layout {
   /** Indexed by node. Index 0 is the clients' position. */
-  places: Point[];
+  positions: Point[];
   size: number; // the diameter of a node, with its timer
   client: Box;
 }
 
 /** Places the nodes on an ellipse that fills the area, with n1 at the top. */
 export function layOut(nodes: number, width: number, height: number): Layout {
-  const share = nodes <= 3 ? 0.4 : nodes <= 5 ? 0.33 : nodes <= 7 ? 0.27 : 0.22;
-  const size = Math.min(height * share, width * share * 0.88);
+  const fraction = nodes <= 3 ? 0.4 : nodes <= 5 ? 0.33 : nodes <= 7 ? 0.27 : 0.22;
+  const size = Math.min(height * fraction, width * fraction * 0.88);
   const margin = size * 0.59;
   const units = Array.from({ length: nodes }, (_, at) => {
     const angle = (2 * Math.PI * at) / nodes - (nodes === 2 ? Math.PI / 2 : 0);
@@ -28,14 +28,14 @@ export function layOut(nodes: number, width: number, height: number): Layout {
   const tall = (height - 2 * margin) / Math.max(1, bottom - top);
   const widest = Math.max(0.5, ...units.map(({ x }) => x));
   const wide = Math.min((width / 2 - margin) / widest, Math.max(tall * 2.5, height));
-  const places = units.map(({ x, y }) => ({
+  const positions = units.map(({ x, y }) => ({
     x: width / 2 + x * wide,
     y: height / 2 + (y - (top + bottom) / 2) * tall,
   }));
   const client = { width: Math.max(56, size * 0.62), height: Math.max(24, size * 0.24) };
   const x = Math.max(client.width / 2 + 2, width / 2 - wide * widest - size * 0.9);
   const y = client.height / 2 + size * 0.06;
-  return { places: [{ x, y }, ...places], size, client: { ...client, x, y } };
+  return { positions: [{ x, y }, ...positions], size, client: { ...client, x, y } };
 }
 
 export function overlap(one: Box, other: Box): boolean {
@@ -54,8 +54,8 @@ export function touchesCircle(box: Box, centre: Point, radius: number): boolean 
 export function distanceToLine(at: Point, from: Point, to: Point): number {
   const [dx, dy] = [to.x - from.x, to.y - from.y];
   const along = ((at.x - from.x) * dx + (at.y - from.y) * dy) / (dx * dx + dy * dy);
-  const share = Math.max(0, Math.min(1, along));
-  return Math.hypot(from.x + share * dx - at.x, from.y + share * dy - at.y);
+  const fraction = Math.max(0, Math.min(1, along));
+  return Math.hypot(from.x + fraction * dx - at.x, from.y + fraction * dy - at.y);
 }
 
 /** Whether the line from `a` to `b` crosses that from `c` to `d`. */
@@ -66,7 +66,7 @@ export function crosses(a: Point, b: Point, c: Point, d: Point): boolean {
 }
 
 /** A straight route between two points, offset so that the two directions do not overlap. */
-export class Way {
+export class Route {
   readonly along: Point; // of length 1
   readonly right: Point;
   private readonly length: number;
@@ -85,8 +85,8 @@ export class Way {
     this.length = distance - 2 * this.ends;
   }
 
-  at(share: number): Point {
-    const gone = this.ends + share * this.length;
+  at(fraction: number): Point {
+    const gone = this.ends + fraction * this.length;
     return {
       x: this.from.x + this.along.x * gone + this.right.x * this.aside,
       y: this.from.y + this.along.y * gone + this.right.y * this.aside,

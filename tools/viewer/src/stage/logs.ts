@@ -13,7 +13,7 @@ import {
   type Moment,
   type NodeState,
 } from '../model/moment.ts';
-import type { Marks } from '../model/notes.ts';
+import type { Highlights } from '../model/notes.ts';
 import type { Run } from '../model/run.ts';
 import { Cells, type Span } from './cells.ts';
 import { fileChips } from './files.ts';
@@ -23,13 +23,13 @@ import { fileChips } from './files.ts';
  * violation to all entries at that index. `differs` is set if the leader has a different entry
  * there.
  */
-function isMarked(marks: Marks, log: NodeState, index: number, differs = false): boolean {
-  const isMeant = (nodes: number[]) => marks.broken || (nodes.length === 0 && !differs);
-  return marks.entries.some(
+function isMarked(highlights: Highlights, log: NodeState, index: number, differs = false): boolean {
+  const isImplied = (nodes: number[]) => highlights.broken || (nodes.length === 0 && !differs);
+  return highlights.entries.some(
     ({ first, last, nodes }) =>
       index >= first &&
       index <= last &&
-      (nodes.includes(log.node) || (index <= log.last && isMeant(nodes))),
+      (nodes.includes(log.node) || (index <= log.last && isImplied(nodes))),
   );
 }
 
@@ -38,9 +38,9 @@ interface Table {
   run: Run;
   moment: Moment;
   span: Span;
-  marks: Marks;
+  highlights: Highlights;
   /** The leader's entries in `span`. */
-  leaders: (Entry | undefined)[];
+  leaderEntries: (Entry | undefined)[];
   progress: Progress;
 }
 
@@ -48,9 +48,9 @@ function entriesIn(run: Run, moment: Moment, span: Span, log: NodeState) {
   return entriesAt(run, log.node, moment.event, span.first, Math.min(span.last, log.last));
 }
 
-function setClasses(place: HTMLElement, ...names: (string | false)[]): void {
+function setClasses(container: HTMLElement, ...names: (string | false)[]): void {
   const all = names.filter(Boolean).join(' ');
-  if (place.className !== all) place.className = all;
+  if (container.className !== all) container.className = all;
 }
 
 /** One node's row. Elements are reused, because laying out new ones takes longer than a frame. */
@@ -63,14 +63,14 @@ class Row {
   private readonly files = element('div', { class: 'files' });
   private readonly entriesShown: string[] = [];
   private filesShown = '';
-  readonly place: HTMLElement;
+  readonly container: HTMLElement;
 
   constructor(node: number, cells: number) {
     this.cells = Array.from({ length: cells }, () =>
       element('span', {}, element('b'), element('small')),
     );
     const log = element('div', { class: 'cells' }, this.block, ...this.cells);
-    this.place = element(
+    this.container = element(
       'div',
       { class: 'log-row', 'data-node': `${node}` },
       this.name,
@@ -81,18 +81,18 @@ class Row {
   }
 
   show(table: Table, state: NodeState, log: NodeState): void {
-    const { run, moment, span, marks, leaders } = table;
-    const { node, standing } = state;
-    this.place.toggleAttribute('hidden', run.rowStart[node] === run.rowStart[node + 1]);
+    const { run, moment, span, highlights, leaderEntries } = table;
+    const { node, status } = state;
+    this.container.toggleAttribute('hidden', run.rowStart[node] === run.rowStart[node + 1]);
     setText(this.name, run.nameOf(node));
-    setClasses(this.name, marks.nodes.has(node) && 'marked', standing === 'down' && 'down');
+    setClasses(this.name, highlights.nodes.has(node) && 'marked', status === 'down' && 'down');
     const files = filesAt(run, node, moment);
     const covered = this.showBlock(table, log);
     const entries = entriesIn(run, moment, span, log);
     this.cells.forEach((cell, at) => {
       const index = span.first + at;
       const { term = 0, command = '' } = (at >= covered && entries[at]) || {};
-      const differs = (leaders[at]?.term ?? term) !== term;
+      const differs = (leaderEntries[at]?.term ?? term) !== term;
       cell.toggleAttribute('hidden', at < covered || index > span.last);
       cell.setAttribute('data-index', `${index}`);
       if (this.entriesShown[at] !== `${term} ${command}`) {
@@ -108,19 +108,19 @@ class Row {
         term !== 0 && (index <= log.commit ? 'committed' : 'open'),
         term !== 0 && index === log.commit && 'commit',
         files.some((file) => file.entry === index) && 'damaged',
-        !cell.hidden && isMarked(marks, log, index, differs) && 'marked',
+        !cell.hidden && isMarked(highlights, log, index, differs) && 'marked',
       );
     });
     const known = table.progress.get(node);
     setText(this.progress, known ? `${known.next} · ${known.match}` : '');
     const keys = keysAt(run, state, moment.event);
-    const shown = JSON.stringify([files, keys, state.keys, state.work, state.snapshot, standing]);
+    const shown = JSON.stringify([files, keys, state.keys, state.work, state.snapshot, status]);
     if (shown !== this.filesShown) this.files.replaceChildren(...fileChips(files, state, keys));
     this.filesShown = shown;
   }
 
   /** Returns how many cells the block covers. */
-  private showBlock({ span, marks }: Table, log: NodeState): number {
+  private showBlock({ span, highlights }: Table, log: NodeState): number {
     const isBehind = log.last > 0 && log.last < span.first;
     const last = isBehind ? span.last : Math.min(log.first - 1, span.last);
     const cells = Math.max(0, last - span.first + 1);
@@ -133,7 +133,7 @@ class Row {
       this.block,
       isBehind ? 'behind' : 'compacted',
       log.commit === last && 'commit',
-      indexes.some((index) => isMarked(marks, log, index)) && 'marked',
+      indexes.some((index) => isMarked(highlights, log, index)) && 'marked',
     );
     return cells;
   }
@@ -144,17 +144,17 @@ export class Logs {
   private indexes: HTMLElement[] = [];
   private rows: Row[] = [];
 
-  constructor(private readonly place: HTMLElement) {}
+  constructor(private readonly container: HTMLElement) {}
 
   fit(run: Run, nodes: number): void {
-    const { place } = this;
-    this.cells = new Cells(run, nodes, place);
-    const { count, hasCommands, isRoomy, room } = this.cells;
-    place.classList.toggle('roomy', isRoomy);
-    place.classList.toggle('commands', hasCommands);
-    place.classList.toggle('without-progress', run.column('progress_event').length === 0);
-    place.style.setProperty('--room', `${room}px`);
-    place.style.setProperty('--rows', `${Math.max(4, nodes)}`);
+    const { container } = this;
+    this.cells = new Cells(run, nodes, container);
+    const { count, hasCommands, isWide, totalWidth } = this.cells;
+    container.classList.toggle('roomy', isWide);
+    container.classList.toggle('commands', hasCommands);
+    container.classList.toggle('without-progress', run.column('progress_event').length === 0);
+    container.style.setProperty('--room', `${totalWidth}px`);
+    container.style.setProperty('--rows', `${Math.max(4, nodes)}`);
     if (this.rows.length === nodes && this.indexes.length === count) return;
     this.indexes = Array.from({ length: count }, () => element('span'));
     this.rows = Array.from({ length: nodes }, (_, at) => new Row(at + 1, count));
@@ -170,24 +170,27 @@ export class Logs {
       ),
       element('span', { class: 'files' }, 'keys and files'),
     );
-    place.replaceChildren(head, ...this.rows.map((row) => row.place));
+    container.replaceChildren(head, ...this.rows.map((row) => row.container));
   }
 
-  show(run: Run, moment: Moment, states: NodeState[], marks: Marks): void {
+  show(run: Run, moment: Moment, states: NodeState[], highlights: Highlights): void {
     const logs = states.map((state) => lastOpenLog(run, moment, state));
-    const span = this.cells.spanOf(logs, marks);
-    this.place.style.setProperty('--cells', this.cells.columnsOf(span));
+    const span = this.cells.spanOf(logs, highlights);
+    this.container.style.setProperty('--cells', this.cells.columnsOf(span));
     const leader = leaderAmong(states);
     const progress = progressAt(run, leader, moment.event);
-    const leaders = leader ? entriesIn(run, moment, span, leader) : [];
+    const leaderEntries = leader ? entriesIn(run, moment, span, leader) : [];
     // Five-digit indexes need two cells.
     const every = span.last > 9999 ? 2 : 1;
-    for (const [at, place] of this.indexes.entries()) {
-      place.hidden = span.first + at > span.last;
-      setText(place, !place.hidden && (span.first + at) % every === 0 ? `${span.first + at}` : '');
+    for (const [at, container] of this.indexes.entries()) {
+      container.hidden = span.first + at > span.last;
+      setText(
+        container,
+        !container.hidden && (span.first + at) % every === 0 ? `${span.first + at}` : '',
+      );
     }
     for (const [at, row] of this.rows.entries()) {
-      row.show({ run, moment, span, marks, leaders, progress }, states[at], logs[at]);
+      row.show({ run, moment, span, highlights, leaderEntries, progress }, states[at], logs[at]);
     }
   }
 }

@@ -2,7 +2,7 @@
 import { byId } from '../base/dom.ts';
 import type { Subject } from './cards.ts';
 import type { Point } from './geometry.ts';
-import type { Wires } from './wires.ts';
+import type { NetworkLayer } from './network.ts';
 
 const STROKE_MIN = 20; // pixels; a shorter move is a click
 
@@ -15,7 +15,7 @@ export class Pointer {
   private readonly ring = byId('ring');
 
   constructor(
-    private readonly wires: Wires,
+    private readonly network: NetworkLayer,
     private readonly choose: (subject: Subject, at: DOMRect) => void,
   ) {
     const { ring } = this;
@@ -42,7 +42,7 @@ export class Pointer {
     return { x: clientX - left, y: clientY - top };
   }
   private subjectOf(event: PointerEvent): Subject | undefined {
-    return this.wires.subjectAt(this.pointOf(event), event.pointerType === 'touch' ? 16 : 9);
+    return this.network.subjectAt(this.pointOf(event), event.pointerType === 'touch' ? 16 : 9);
   }
 
   private press(event: PointerEvent): void {
@@ -54,28 +54,28 @@ export class Pointer {
   private move(event: PointerEvent): void {
     this.ring.style.cursor = this.subjectOf(event) ? 'pointer' : this.onStroke ? 'crosshair' : '';
     if (this.isDown) this.points.push(this.pointOf(event));
-    if (this.hasDrawn) this.wires.drawStroke(this.points);
+    if (this.hasDrawn) this.network.drawStroke(this.points);
   }
   private release(): void {
     if (this.hasDrawn) {
       this.pressed = undefined;
-      this.onStroke?.(this.wires.drawStroke(this.points));
+      this.onStroke?.(this.network.drawStroke(this.points));
     }
     this.clear();
   }
   private clear(): void {
     this.points = [];
-    this.wires.drawStroke([]);
+    this.network.drawStroke([]);
   }
 
   private click({ target, clientX, clientY }: MouseEvent): void {
-    const place = (target as Element).closest<HTMLElement>('.node, .log-row .entry');
-    if (place) {
-      const node = Number(place.closest<HTMLElement>('[data-node]')?.dataset.node);
-      const { index } = place.dataset;
+    const container = (target as Element).closest<HTMLElement>('.node, .log-row .entry');
+    if (container) {
+      const node = Number(container.closest<HTMLElement>('[data-node]')?.dataset.node);
+      const { index } = container.dataset;
       this.choose(
         index ? { kind: 'entry', node, index: +index } : { kind: 'node', node },
-        place.getBoundingClientRect(),
+        container.getBoundingClientRect(),
       );
     } else if (target === this.ring && this.pressed) {
       this.choose(this.pressed, new DOMRect(clientX - 10, clientY - 10, 20, 20));

@@ -2,9 +2,9 @@
 import { byId, element } from '../base/dom.ts';
 import type { Cursor } from '../model/cursor.ts';
 import { nodesAt, timerAt } from '../model/moment.ts';
-import { marksOf } from '../model/notes.ts';
+import { highlightsOf } from '../model/notes.ts';
 import type { Run } from '../model/run.ts';
-import { factsOf, wayOf, type Subject } from './cards.ts';
+import { detailsOf, routeLabel, type Subject } from './cards.ts';
 import { flightsAt, type Flight } from './flights.ts';
 import { Logs } from './logs.ts';
 import { Menu, type Card } from './menu.ts';
@@ -58,13 +58,15 @@ function highestNode(run: Run): number {
 }
 
 export class Stage {
-  private readonly place = byId('stage');
+  private readonly container = byId('stage');
   private readonly ring = new Ring(byId('ring'));
   private readonly logs = new Logs(byId('logs'));
   private readonly menu = new Menu();
-  readonly pointer = new Pointer(this.ring.wires, (subject, at) => this.choose(subject, at));
+  readonly pointer = new Pointer(this.ring.network, (subject, at) => this.choose(subject, at));
   /** The demo and the playground add their actions to a menu. */
-  actionsOn: (subject: Subject) => Pick<Card, 'offers' | 'address'> = () => ({ offers: [] });
+  actionsOn: (subject: Subject) => Pick<Card, 'menuActions' | 'address'> = () => ({
+    menuActions: [],
+  });
   onChoose: (subject: Subject) => void = () => {};
   /** The messages drawn in the last frame. */
   flights: Flight[] = [];
@@ -73,7 +75,7 @@ export class Stage {
   private shown: { run?: Run; moment?: string } = {};
 
   constructor() {
-    this.place.append(this.menu.place);
+    this.container.append(this.menu.container);
   }
 
   /** Whether the user is selecting something, in which case playback must wait. */
@@ -84,28 +86,28 @@ export class Stage {
   private choose(subject: Subject, at: DOMRect): void {
     this.onChoose(subject);
     this.menu.open(() => {
-      const facts = this.cursor && factsOf(this.cursor, subject);
-      return facts && { ...facts, ...this.actionsOn(subject) };
+      const details = this.cursor && detailsOf(this.cursor, subject);
+      return details && { ...details, ...this.actionsOn(subject) };
     }, at);
   }
 
   listMessages(): void {
     const { cursor } = this;
-    if (!cursor || this.place.offsetParent === null) return;
-    const { left, top } = this.ring.place.getBoundingClientRect();
+    if (!cursor || this.container.offsetParent === null) return;
+    const { left, top } = this.ring.container.getBoundingClientRect();
     const at = new DOMRect(left, top + 100, 0, 0);
-    const offers = this.flights.map((flight) => ({
-      label: `${wayOf(cursor.run, flight)}: ${flight.label}`,
-      applies: true,
+    const menuActions = this.flights.map((flight) => ({
+      label: `${routeLabel(cursor.run, flight)}: ${flight.label}`,
+      enabled: true,
       act: () => this.choose({ kind: 'message', flight }, at),
     }));
-    const title = offers.length > 0 ? 'messages' : 'no message is in flight';
-    this.menu.open(() => ({ title, fields: [], offers }), at);
+    const title = menuActions.length > 0 ? 'messages' : 'no message is in flight';
+    this.menu.open(() => ({ title, fields: [], menuActions }), at);
   }
 
   /** A persistent element below a node, for a short label. */
   slotOf(node: number): HTMLElement {
-    return this.ring.figureOf(node).slot;
+    return this.ring.nodeViewOf(node).slot;
   }
   /** Makes the next draw() recompute the layout. */
   resize(): void {
@@ -119,15 +121,15 @@ export class Stage {
   draw(cursor: Cursor, ahead: number, withRoutine: boolean, flights?: Flight[]): void {
     const { run, steps } = cursor;
     this.showMoment(cursor);
-    const place = Math.max(0, cursor.placeOf(cursor.event) + ahead);
+    const position = Math.max(0, cursor.stepIndexOf(cursor.event) + ahead);
     const now = cursor.time;
-    const next = run.time[steps[Math.min(steps.length - 1, Math.ceil(place))]];
+    const next = run.time[steps[Math.min(steps.length - 1, Math.ceil(position))]];
     const time = ahead > 0 ? now + (next - now) * ahead : now;
     const timers = Array.from({ length: this.nodes }, (_, at) =>
       timerAt(run, at + 1, cursor.event, time),
     );
     this.cursor = cursor;
-    const all = flights ?? flightsAt(cursor, place, withRoutine);
+    const all = flights ?? flightsAt(cursor, position, withRoutine);
     this.flights = all.filter(({ from, to }) => Math.max(from, to) <= this.nodes);
     this.ring.move(run, time, this.flights, timers);
     this.menu.update();
@@ -139,22 +141,22 @@ export class Stage {
     const isNew = this.shown.run !== run;
     if (isNew) {
       this.nodes = highestNode(run);
-      this.place.classList.toggle('store', run.head.store === true);
+      this.container.classList.toggle('store', run.head.store === true);
       if (!run.head.store) this.logs.fit(run, this.nodes);
     }
     this.shown = { run, moment: key };
     const states = nodesAt(run, moment).slice(0, this.nodes);
-    const marks = marksOf(run, caption);
-    this.place.classList.toggle('broken', marks.broken);
+    const highlights = highlightsOf(run, caption);
+    this.container.classList.toggle('broken', highlights.broken);
     if (run.head.store) {
       byId('logs').replaceChildren(...fieldRows(run, states, moment.event));
       byId('side').replaceChildren(historyAt(run, moment.event));
     } else {
-      this.logs.show(run, moment, states, marks);
+      this.logs.show(run, moment, states, highlights);
     }
     // The ring takes the space that the logs leave.
     if (isNew)
       this.ring.fit(this.nodes, 'play' in run.head || run.column('call_invoked').some(Boolean));
-    this.ring.show(run, moment.event, states, marks);
+    this.ring.show(run, moment.event, states, highlights);
   }
 }

@@ -7,20 +7,20 @@ import type { Run } from '../model/run.ts';
 const CALLS_SHOWN = 8;
 
 /** See keys_of() in sim/page/node_facts.hpp. */
-export function shownBy(run: Run, state: NodeState, event: number) {
+export function storeNodeDisplay(run: Run, state: NodeState, event: number) {
   const keys = keysAt(run, state, event);
   const label =
-    state.standing === 'up' ? keys.find(({ name }) => name === 'label')?.value : undefined;
+    state.status === 'up' ? keys.find(({ name }) => name === 'label')?.value : undefined;
   const fields = keys
     .filter(({ name }) => name.startsWith('.'))
     .map(({ name, value }): [string, string] => [name.slice(1), value]);
-  return { label: label ?? state.standing, fields };
+  return { label: label ?? state.status, fields };
 }
 
 export function fieldRows(run: Run, states: NodeState[], event: number): HTMLElement[] {
   if (!run.column('row_keys').some((count) => count > 1)) return [];
   return states.map((state) => {
-    const chips = shownBy(run, state, event).fields.map(([name, value]) =>
+    const chips = storeNodeDisplay(run, state, event).fields.map(([name, value]) =>
       element('span', { class: 'chip key', title: value }, `${name} = ${value}`),
     );
     const name = element('b', {}, run.nameOf(state.node));

@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { deflateSync } from 'node:zlib';
 import { axe, folder, open, program, snowflk } from '../support.mjs';
-import { Hand } from './hand.mjs';
+import { PlaygroundDriver } from './driver.mjs';
 
 assert.match(snowflk('sim', 'play'), /^open playground.html/);
 
@@ -14,9 +14,9 @@ async function play(t, file = 'playground.html', options = {}) {
   const viewport = { width: 1366, height: 768 };
   const page = await open(file, { viewport, reducedMotion: 'reduce', ...options });
   t.after(() => page.context().close());
-  const hand = new Hand(page);
-  await hand.rest();
-  return hand;
+  const driver = new PlaygroundDriver(page);
+  await driver.settle();
+  return driver;
 }
 const linkOf = (text) => `#run=${encodeURIComponent(deflateSync(text).toString('base64'))}`;
 
@@ -27,57 +27,57 @@ async function save({ page }) {
 }
 
 test('many kinds of actions and a rewind repeat natively, and by a link', async (t) => {
-  const hand = await play(t);
-  const { page } = hand;
-  const leader = await hand.leader();
+  const driver = await play(t);
+  const { page } = driver;
+  const leader = await driver.leader();
   const [a, b, c] = [1, 2, 3, 4, 5].filter((node) => node !== leader);
-  await hand.send('SET "größe x" <b>');
-  await hand.pass(0.6);
+  await driver.send('SET "größe x" <b>');
+  await driver.advance(0.6);
   assert.match(await page.innerText('#answer'), /<b> → OK/);
   for (const action of ['Drop', 'Delay', 'Duplicate']) {
-    await hand.onMessage('heartbeat', action);
-    await hand.pass(0.1);
+    await driver.onMessage('heartbeat', action);
+    await driver.advance(0.1);
   }
   assert.equal(await page.locator('#ring g.held').count(), 2);
-  await hand.onMessage('held', 'Deliver now');
+  await driver.onMessage('held', 'Deliver now');
   assert.equal(await page.locator('#ring g.held').count(), 1);
   await page.click(`.log-row[data-node="${a}"] [data-index="2"]`);
-  await hand.choose('Corrupt a byte');
+  await driver.choose('Corrupt a byte');
   assert.equal(await page.locator('#logs .entry.damaged').count(), 1);
-  await hand.onNode(a, 'Power off', 'Restart');
-  await hand.onNode(b, 'Pause', 'Resume', 'Fill its disk', 'Free its disk', 'Fire its timer');
-  await hand.drawAround(c);
+  await driver.onNode(a, 'Power off', 'Restart');
+  await driver.onNode(b, 'Pause', 'Resume', 'Fill its disk', 'Free its disk', 'Fire its timer');
+  await driver.drawAround(c);
   assert.equal(await page.locator('#ring .link.cut').count(), 4);
-  await hand.press('Heal all links');
-  await hand.pass(3);
+  await driver.press('Heal all links');
+  await driver.advance(3);
 
   // The rewind drops the snapshot.
   const place = await page.inputValue('#scrub');
-  await hand.pass(0.5);
-  await hand.onNode(c, 'Take a snapshot');
-  await hand.pass(0.5);
+  await driver.advance(0.5);
+  await driver.onNode(c, 'Take a snapshot');
+  await driver.advance(0.5);
   await page.fill('#scrub', place);
-  await hand.press('Add a member');
-  await hand.pass(3);
-  assert.equal(await hand.role(6), 'learner');
-  await hand.onNode(6, 'Make it a voter');
-  await hand.pass(2);
-  await hand.onNode(6, 'Make it leader');
-  await hand.pass(1);
-  assert.equal(await hand.leader(), 6);
-  await hand.onNode(c, 'Remove it');
-  await hand.pass(1);
-  await hand.onNode(b, 'Crash');
-  await hand.press('Random faults', 'switch');
-  await hand.pass(5);
+  await driver.press('Add a member');
+  await driver.advance(3);
+  assert.equal(await driver.role(6), 'learner');
+  await driver.onNode(6, 'Make it a voter');
+  await driver.advance(2);
+  await driver.onNode(6, 'Make it leader');
+  await driver.advance(1);
+  assert.equal(await driver.leader(), 6);
+  await driver.onNode(c, 'Remove it');
+  await driver.advance(1);
+  await driver.onNode(b, 'Crash');
+  await driver.press('Random faults', 'switch');
+  await driver.advance(5);
 
-  const keys = (await save(hand)).script.flatMap(Object.keys);
+  const keys = (await save(driver)).script.flatMap(Object.keys);
   const verbs =
     'propose intercept drop duplicate deliver rot power_cut restart pause resume fill ' +
     'free campaign cut heal change transfer crash chaos';
   for (const verb of verbs.split(' ')) assert(keys.includes(verb), verb);
   assert(!keys.includes('compact'));
-  const { digest } = await hand.outcome();
+  const { digest } = await driver.outcome();
   const native = JSON.parse(snowflk('sim', 'run', 'saved.json', '--json'));
   assert.deepEqual([native.verdict, native.digest], ['pass', digest]);
   const other = await play(t, `playground.html${new URL(page.url()).hash}`);
@@ -86,44 +86,44 @@ test('many kinds of actions and a rewind repeat natively, and by a link', async 
 });
 
 test('a manual Figure 8 ends in a violation, also natively', async (t) => {
-  const hand = await play(t);
-  await hand.select('Challenge', '5');
-  const first = await hand.leader();
+  const driver = await play(t);
+  await driver.select('Challenge', '5');
+  const first = await driver.leader();
   const [second, third] = [1, 2, 3].filter((node) => node !== first);
   const elect = async (node) => {
     do {
-      await hand.onNode(node, 'Fire its timer');
-      await hand.pass(0.6);
-    } while ((await hand.role(node)) !== 'leader');
+      await driver.onNode(node, 'Fire its timer');
+      await driver.advance(0.6);
+    } while ((await driver.role(node)) !== 'leader');
   };
   const keepEntry = async (node) => {
-    await hand.onNode(node, 'Cut it off');
-    await hand.send(`SET x ${node}`);
-    await hand.pass(0.4);
+    await driver.onNode(node, 'Cut it off');
+    await driver.send(`SET x ${node}`);
+    await driver.advance(0.4);
   };
   await keepEntry(first);
   await elect(second);
   await keepEntry(second);
-  await hand.onNode(first, `Heal link to n${third}`);
+  await driver.onNode(first, `Heal link to n${third}`);
   await elect(first);
-  assert.equal(await hand.page.locator('#logs .entry.committed').count(), 1);
-  assert(!(await hand.isSolved()));
-  await hand.onNode(first, 'Crash');
-  await hand.press('Heal all links');
+  assert.equal(await driver.page.locator('#logs .entry.committed').count(), 1);
+  assert(!(await driver.isSolved()));
+  await driver.onNode(first, 'Crash');
+  await driver.press('Heal all links');
   await elect(second);
-  assert.equal(await hand.page.textContent('#label'), 'Violation: leader completeness');
-  assert(await hand.isSolved());
-  await save(hand);
+  assert.equal(await driver.page.textContent('#label'), 'Violation: leader completeness');
+  assert(await driver.isSolved());
+  await save(driver);
   const example = join(dirname(program), 'my_raft');
   const { stdout } = spawnSync(example, ['sim', 'run', 'saved.json', '--json'], {
     cwd: folder,
     env: { MISTAKE: 'commit' },
   });
-  assert.equal(JSON.parse(stdout).digest, (await hand.outcome()).digest);
+  assert.equal(JSON.parse(stdout).digest, (await driver.outcome()).digest);
 });
 
 test('the other challenges are solved as their hints say, and not by waiting', async (t) => {
-  const hand = await play(t);
+  const driver = await play(t);
   const solutions = [
     ['Crash', 3, 'SET x 1', 1],
     ['Cut it off', 3],
@@ -131,45 +131,45 @@ test('the other challenges are solved as their hints say, and not by waiting', a
     ['Let its disk lie', 'SET x 1', 1, 'Power off', 'Restart', 1],
   ];
   for (const [at, solution] of solutions.entries()) {
-    await hand.select('Challenge', `${at + 1}`);
-    const leader = await hand.leader();
-    await hand.send('SET y 1');
-    await hand.pass(3);
-    assert(!(await hand.isSolved()));
+    await driver.select('Challenge', `${at + 1}`);
+    const leader = await driver.leader();
+    await driver.send('SET y 1');
+    await driver.advance(3);
+    assert(!(await driver.isSolved()));
     for (const step of solution) {
-      if (typeof step === 'number') await hand.pass(step);
+      if (typeof step === 'number') await driver.advance(step);
       else
         await (step.startsWith('SET')
-          ? hand.send(step)
-          : hand.onNode(at === 3 ? (leader % 3) + 1 : leader, step));
+          ? driver.send(step)
+          : driver.onNode(at === 3 ? (leader % 3) + 1 : leader, step));
     }
-    assert(await hand.isSolved(), `challenge ${at + 1}`);
+    assert(await driver.isSolved(), `challenge ${at + 1}`);
   }
 });
 
 test('"find it for me" plays a failure for each bug, and can be stopped', async (t) => {
-  const hand = await play(t);
-  const { page } = hand;
+  const driver = await play(t);
+  const { page } = driver;
   for (const code of 'lies timer vote length truncate commit old_vote old_reply match'.split(' ')) {
-    await hand.select('What the nodes run', code);
+    await driver.select('What the nodes run', code);
     const begun = Date.now();
-    await hand.press('Find it for me');
+    await driver.press('Find it for me');
     t.diagnostic(`${code}: ${await page.innerText('#said')} ${Date.now() - begun} ms`);
     await page.evaluate(() => window.snowflk.changeSpeed(64));
     await page.locator('#label', { hasText: 'Violation' }).waitFor();
   }
-  await hand.select('What the nodes run', 'core');
+  await driver.select('What the nodes run', 'core');
   await page.click('text=Find it for me');
   await page.click('#notice >> text=Stop');
-  await hand.rest();
-  await hand.onNode(1, 'Crash');
-  assert.equal(await hand.role(1), 'down');
+  await driver.settle();
+  await driver.onNode(1, 'Crash');
+  assert.equal(await driver.role(1), 'down');
 });
 
 test('each lesson on Raft can be taken over, with the picture that it shows', async (t) => {
   snowflk('sim', 'gallery', 'site');
-  const hand = await play(t, 'site/playground.html');
-  const { page } = hand;
+  const driver = await play(t, 'site/playground.html');
+  const { page } = driver;
   await page.goto(`file://${join(folder, 'site/index.html')}`);
   const picture = () =>
     page.$$eval('.node:not([hidden], [data-role=waiting]) .body, .link.cut, .chip.key', (all) =>
@@ -178,42 +178,42 @@ test('each lesson on Raft can be taken over, with the picture that it shows', as
   const lessons = await page.$$eval('.course h3 a', (all) => all.map((a) => a.href));
   for (const [at, lesson] of lessons.entries()) {
     await page.goto(lesson);
-    await hand.rest();
+    await driver.settle();
     if (lesson.includes('/stores-')) {
       // Its nodes are a program in Python, which the playground cannot run.
       assert.equal(await page.getByRole('button', { name: 'Take over from here' }).count(), 0);
       continue;
     }
-    for (let note = 0; note < 1 + (at % 5); ++note) await hand.press('Note ›');
+    for (let note = 0; note < 1 + (at % 5); ++note) await driver.press('Note ›');
     const before = await picture();
     await page.click('text=Take over from here');
     await page.locator('#note', { hasText: 'You take over' }).waitFor();
-    await hand.rest();
+    await driver.settle();
     assert.deepEqual(await picture(), before, lesson);
-    await hand.pass(3);
-    assert.equal((await hand.outcome()).verdict, 'pass', lesson);
+    await driver.advance(3);
+    assert.equal((await driver.outcome()).verdict, 'pass', lesson);
   }
 });
 
 test('`sim play` and a dropped file open the run that `sim run` has', async (t) => {
   const digestOf = (...args) => JSON.parse(snowflk('sim', 'run', '--json', ...args)).digest;
   snowflk('sim', 'play', 'figure8', '--seed', '9', '--page', 'mine.html');
-  const hand = await play(t, 'mine.html');
-  assert.equal((await hand.outcome()).digest, digestOf('figure8', '--seed', '9'));
+  const driver = await play(t, 'mine.html');
+  assert.equal((await driver.outcome()).digest, digestOf('figure8', '--seed', '9'));
   const text = readFileSync(
     new URL('../../../../scenarios/keys/lock.json', import.meta.url),
     'utf8',
   );
-  await hand.drop(`\ufeff${text.replaceAll('\n', '\r\n')}`);
-  assert.equal((await hand.outcome()).digest, digestOf('lock'));
+  await driver.drop(`\ufeff${text.replaceAll('\n', '\r\n')}`);
+  assert.equal((await driver.outcome()).digest, digestOf('lock'));
 });
 
 test('a link or a file is escaped, is bounded, and cannot hang the page', async (t) => {
-  const hand = await play(t, `playground.html${linkOf(' '.repeat(50e6))}`);
-  const { page } = hand;
+  const driver = await play(t, `playground.html${linkOf(' '.repeat(50e6))}`);
+  const { page } = driver;
   const says = (text) => page.locator('#notice', { hasText: text }).waitFor();
   await says('more than 4 MiB');
-  assert(await hand.leader());
+  assert(await driver.leader());
   const scenario = (more) => JSON.stringify({ story: 'A story.', ...more });
   for (const [text, error] of [
     ['{"<img src=x>": 1}', '<img src=x>'],
@@ -221,49 +221,49 @@ test('a link or a file is escaped, is bounded, and cannot hang the page', async 
     [scenario({ program: 'python3 mine.py' }), 'a program that the playground does not have'],
     [scenario({ script: [{ run: '10h' }] }), 'at most 250000 events'],
   ]) {
-    await hand.drop(text);
+    await driver.drop(text);
     await says(error);
   }
   const slow = scenario({ script: [{ crash: 'all' }, ...Array(5000).fill({ run: '24h' })] });
   await page.evaluate((hash) => location.assign(hash), linkOf(slow));
   await page.click('#notice >> text=Stop');
   await says('you have stopped');
-  await hand.drop(scenario({ script: [{ note: '<img src=x> Anführer', run: '100ms' }] }));
-  await hand.pass(0.01);
+  await driver.drop(scenario({ script: [{ note: '<img src=x> Anführer', run: '100ms' }] }));
+  await driver.advance(0.01);
   assert.equal(await page.innerText('#note'), '<img src=x> Anführer');
 });
 
 test('it works by keyboard and by touch, and fits a phone', async (t) => {
-  const hand = await play(t, 'playground.html', {
+  const driver = await play(t, 'playground.html', {
     viewport: { width: 390, height: 844 },
     hasTouch: true,
     colorScheme: 'dark',
   });
-  const { page } = hand;
+  const { page } = driver;
   assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 390);
-  await hand.untilMessage('heartbeat');
+  await driver.untilMessage('heartbeat');
   for (const key of ['m', 'Enter', 'Tab', 'Enter']) await page.keyboard.press(key);
   await page.locator('#note', { hasText: 'You drop' }).waitFor();
   await page.tap('.node[data-node="1"] .body');
   await axe(page);
   await page.tap('#menu >> text=Crash');
-  await hand.rest();
-  assert.equal(await hand.role(1), 'down');
+  await driver.settle();
+  assert.equal(await driver.role(1), 'down');
   await page.focus('.node[data-node="1"] .body');
   for (const key of ['Enter', 'Enter']) await page.keyboard.press(key);
   await page.locator('#note', { hasText: 'You restart n1' }).waitFor();
 });
 
 test('after five minutes an action still shows; the times are printed', async (t) => {
-  const hand = await play(t);
-  const { page } = hand;
+  const driver = await play(t);
+  const { page } = driver;
   const { size } = statSync(join(folder, 'playground.html'));
   const drawnBy = await page.evaluate(() => Math.round(performance.now()));
   t.diagnostic(`${size} bytes, first frame by ${drawnBy} ms`);
-  await hand.press('Random faults', 'switch');
+  await driver.press('Random faults', 'switch');
   for (let count = 0; count < 30; ++count) {
-    await hand.send(`SET k${count % 4} ${count}`);
-    await hand.pass(10);
+    await driver.send(`SET k${count % 4} ${count}`);
+    await driver.advance(10);
   }
   for (const time of [300, 299, 298, 250, 170, 90, 10]) {
     const { shown, ...figures } = await page.evaluate(async (seconds) => {

@@ -8,13 +8,13 @@ export const VERDICTS: Record<Verdict, string> = {
 };
 
 export const numberText = (count: number) => count.toLocaleString('en');
-const counted = (count: number, what: string) =>
+const pluralize = (count: number, what: string) =>
   `${numberText(count)} ${what}${count === 1 ? '' : 's'}`;
 
 export function sizeOf(history: HistoryData): string {
-  const size = counted(history.operations, 'operation');
+  const size = pluralize(history.operations, 'operation');
   if (history.keys.length === history.partitions) return size;
-  const all = counted(history.partitions, 'key');
+  const all = pluralize(history.partitions, 'key');
   return `${size}; this page has ${numberText(history.keys.length)} of ${all}`;
 }
 
@@ -24,7 +24,7 @@ function nameOf(key: KeyData): string {
   return key.names.join(', ') + (more > 0 ? ` and ${numberText(more)} more` : '');
 }
 
-export function choiceOf(key: KeyData): string {
+export function optionLabel(key: KeyData): string {
   return `${nameOf(key)}: ${VERDICTS[key.verdict].toLowerCase()}`;
 }
 
@@ -36,7 +36,7 @@ export const isCulprit = (key: KeyData, row: Row) =>
 
 /** The result for one key: a headline and an explanation. */
 export function findingOf(key: KeyData): [headline: string, sentence: string] {
-  const ordered = counted(key.ordered, 'operation');
+  const ordered = pluralize(key.ordered, 'operation');
   if (key.verdict === 'linearizable') {
     return ['A linearization exists', `The linearization has ${ordered} and respects real time.`];
   }
@@ -64,7 +64,7 @@ export function valueTextOf(key: KeyData, row: Row): string {
   return row.returned === undefined ? 'unknown' : '';
 }
 
-function fateOf(key: KeyData, row: Row): string {
+function linearizationText(key: KeyData, row: Row): string {
   if (row.step !== undefined) return `It is number ${numberText(row.step)} in the linearization.`;
   if (isCulprit(key, row)) return `It cannot come next: ${row.stuck}.`;
   if (row.failed) return 'It failed, so it had no effect.';
@@ -77,7 +77,7 @@ export function detailOf(key: KeyData, row: Row): string {
     row.to === undefined
       ? `from ${row.from} on, with unknown outcome`
       : `from ${row.from} to ${row.to}`;
-  return `Process ${row.process}: ${callOf(row)}, ${time}. ${fateOf(key, row)}`;
+  return `Process ${row.process}: ${callOf(row)}, ${time}. ${linearizationText(key, row)}`;
 }
 
 export function rangeOf(key: KeyData, first: Row, last: Row): string {
@@ -87,4 +87,4 @@ export function rangeOf(key: KeyData, first: Row, last: Row): string {
   return `Rows ${range} of ${numberText(key.operations)}${held}`;
 }
 
-export const gapOf = (count: number) => `${counted(count, 'operation')} in between`;
+export const gapOf = (count: number) => `${pluralize(count, 'operation')} in between`;

@@ -8,7 +8,7 @@ import {
   distanceToLine,
   overlap,
   touchesCircle,
-  Way,
+  Route,
   type Box,
   type Layout,
   type Point,
@@ -25,29 +25,29 @@ function sign(path: string, at: Point, degrees: number, size: number, kind: stri
   return shape('path', { class: kind, d: path, transform });
 }
 
-export class Wires {
-  readonly place = shape('svg', { 'aria-hidden': 'true' });
+export class NetworkLayer {
+  readonly container = shape('svg', { 'aria-hidden': 'true' });
   private readonly links = shape('g', {});
   private readonly messages = shape('g', {});
-  private readonly ruler = contextOf(document.createElement('canvas'));
+  private readonly measureContext = contextOf(document.createElement('canvas'));
   private linksShown = '';
   private crosses: Box[] = [];
   private readonly stroke = shape('g', {});
   /** Where the links and the messages are now. */
   private lines: { node: number; other: number; from: Point; to: Point }[] = [];
-  private spots: { flight: Flight; box: Box }[] = [];
+  private hitBoxes: { flight: Flight; box: Box }[] = [];
 
   constructor() {
-    this.place.append(this.links, this.messages, this.stroke);
+    this.container.append(this.links, this.messages, this.stroke);
   }
 
   /** The nearest message within `reach`, or else the nearest link. */
   subjectAt(at: Point, reach: number): Subject | undefined {
     const far = ({ x, y }: Point) => Math.hypot(x - at.x, y - at.y);
-    const [spot] = this.spots
+    const [hit] = this.hitBoxes
       .filter(({ box }) => touchesCircle(box, at, reach))
       .sort((a, b) => far(a.box) - far(b.box));
-    if (spot) return { kind: 'message', flight: spot.flight };
+    if (hit) return { kind: 'message', flight: hit.flight };
     const [link] = this.lines
       .map((each) => ({ ...each, distance: distanceToLine(at, each.from, each.to) }))
       .sort((a, b) => a.distance - b.distance);
@@ -68,9 +68,9 @@ export class Wires {
   }
 
   /** A cut in one direction has an arrow that ends at the cross. */
-  drawLinks({ places, size }: Layout, states: NodeState[]): void {
-    const cutsNow = states.map(({ standing, cutOffFrom }) => standing !== 'absent' && cutOffFrom);
-    const shown = JSON.stringify([places, cutsNow]);
+  drawLinks({ positions, size }: Layout, states: NodeState[]): void {
+    const cutsNow = states.map(({ status, unreachable }) => status !== 'absent' && unreachable);
+    const shown = JSON.stringify([positions, cutsNow]);
     if (shown === this.linksShown) return;
     this.linksShown = shown;
     const shapes: SVGElement[] = [];
@@ -80,64 +80,72 @@ export class Wires {
     const cross = Math.max(11, size * 0.14);
     for (const one of states) {
       for (const other of states.slice(one.node)) {
-        const forth = one.cutOffFrom.includes(other.node);
-        const back = other.cutOffFrom.includes(one.node);
+        const forth = one.unreachable.includes(other.node);
+        const back = other.unreachable.includes(one.node);
         const [from, to] = back && !forth ? [other, one] : [one, other];
-        const way = new Way(places[from.node], places[to.node], size / 2, 0);
-        const absent = [one, other].some(({ standing }) => standing === 'absent');
+        const route = new Route(positions[from.node], positions[to.node], size / 2, 0);
+        const absent = [one, other].some(({ status }) => status === 'absent');
         if (absent) continue;
         this.lines.push({
           node: one.node,
           other: other.node,
-          from: places[one.node],
-          to: places[other.node],
+          from: positions[one.node],
+          to: positions[other.node],
         });
-        shapes.push(line(way.at(0), way.at(1), forth || back ? 'link cut' : 'link'));
+        shapes.push(line(route.at(0), route.at(1), forth || back ? 'link cut' : 'link'));
         if (!forth && !back) continue;
-        const at = way.at(0.5);
+        const at = route.at(0.5);
         cuts.push(sign(CROSS, at, 0, cross, 'cross'));
         this.crosses.push({ ...at, width: cross * 1.3, height: cross * 1.3 });
         if (forth && back) continue;
-        const before = { x: at.x - way.along.x * cross * 1.5, y: at.y - way.along.y * cross * 1.5 };
-        cuts.push(sign(ARROW, before, way.degrees, cross * 0.8, 'one-way'));
+        const before = {
+          x: at.x - route.along.x * cross * 1.5,
+          y: at.y - route.along.y * cross * 1.5,
+        };
+        cuts.push(sign(ARROW, before, route.degrees, cross * 0.8, 'one-way'));
       }
     }
     this.links.replaceChildren(...shapes, ...cuts);
   }
 
-  /** Draws messages, with labels where they fit. `taken` lists areas that are already occupied. */
-  drawFlights(layout: Layout, flights: Flight[], room: Box, taken: Box[]): void {
-    const { places, size } = layout;
+  /** Draws messages, with labels where they fit. `occupied` lists areas that are already occupied. */
+  drawFlights(layout: Layout, flights: Flight[], bounds: Box, occupied: Box[]): void {
+    const { positions, size } = layout;
     const arrow = Math.max(10, size * 0.115);
     const font = Math.max(11, size * 0.115);
     const placed = flights.flatMap((flight) => {
-      if (!places[flight.from] || !places[flight.to]) return [];
-      const way = new Way(places[flight.from], places[flight.to], size / 2 + arrow, arrow * 0.6);
-      return [{ flight, way, at: way.at(flight.share) }];
+      if (!positions[flight.from] || !positions[flight.to]) return [];
+      const route = new Route(
+        positions[flight.from],
+        positions[flight.to],
+        size / 2 + arrow,
+        arrow * 0.6,
+      );
+      return [{ flight, route, at: route.at(flight.fraction) }];
     });
-    this.spots = placed.map(({ flight, at }) => ({
+    this.hitBoxes = placed.map(({ flight, at }) => ({
       flight,
       box: { ...at, width: arrow * 1.3, height: arrow * 1.3 },
     }));
-    const boxes = [...taken, ...this.crosses, ...this.spots.map(({ box }) => box)];
+    const boxes = [...occupied, ...this.crosses, ...this.hitBoxes.map(({ box }) => box)];
     const isFree = (box: Box) =>
-      Math.abs(box.x - room.x) < (room.width - box.width) / 2 &&
-      Math.abs(box.y - room.y) < (room.height - box.height) / 2 &&
+      Math.abs(box.x - bounds.x) < (bounds.width - box.width) / 2 &&
+      Math.abs(box.y - bounds.y) < (bounds.height - box.height) / 2 &&
       !boxes.some((other) => overlap(box, other)) &&
-      !places.slice(1).some((place) => touchesCircle(box, place, size / 2));
-    this.ruler.font = `600 ${font}px system-ui, sans-serif`;
+      !positions.slice(1).some((position) => touchesCircle(box, position, size / 2));
+    this.measureContext.font = `600 ${font}px system-ui, sans-serif`;
     const trails: SVGElement[] = [];
-    const heads = placed.map(({ flight, way, at }) => {
+    const heads = placed.map(({ flight, route, at }) => {
       const kind = `flight ${flight.kind}`;
-      trails.push(line(way.at(Math.max(0, flight.share - 0.3)), at, `${kind} trail`));
+      trails.push(line(route.at(Math.max(0, flight.fraction - 0.3)), at, `${kind} trail`));
       const group = shape('g', { class: kind });
       const lost = flight.kind === 'lost';
-      group.append(sign(lost ? CROSS : ARROW, at, lost ? 0 : way.degrees, arrow, 'head'));
-      const width = this.ruler.measureText(flight.label).width + font;
-      const box = besides(at, way, { width, height: font * 1.5 }, arrow).find(isFree);
+      group.append(sign(lost ? CROSS : ARROW, at, lost ? 0 : route.degrees, arrow, 'head'));
+      const width = this.measureContext.measureText(flight.label).width + font;
+      const box = labelCandidates(at, route, { width, height: font * 1.5 }, arrow).find(isFree);
       if (box) {
         boxes.push(box);
-        this.spots.push({ flight, box });
+        this.hitBoxes.push({ flight, box });
         group.append(...label(box, flight.label, font));
       }
       return group;
@@ -147,8 +155,13 @@ export class Wires {
 }
 
 /** Candidate positions for a message's label, best first. */
-function besides(at: Point, way: Way, size: Omit<Box, keyof Point>, gap: number): Box[] {
-  const { right, along } = way;
+function labelCandidates(
+  at: Point,
+  route: Route,
+  size: Omit<Box, keyof Point>,
+  gap: number,
+): Box[] {
+  const { right, along } = route;
   const sides = [
     [1, 0],
     [1, -1],

@@ -1,20 +1,20 @@
 // Drives the playground with the mouse. Only time is set directly, to keep tests deterministic.
 import assert from 'node:assert/strict';
 
-export class Hand {
+export class PlaygroundDriver {
   constructor(page) {
     this.page = page;
   }
 
   /** Waits until the simulator has answered, and the page has drawn that. */
-  async rest() {
+  async settle() {
     await this.page.waitForFunction(() => window.snowflk && !window.playground?.waits(), null, {
       timeout: 120_000,
     });
     await this.page.evaluate(() => new Promise(requestAnimationFrame));
   }
   async done() {
-    await this.rest();
+    await this.settle();
     assert.deepEqual(await this.page.locator('#notice:visible').allInnerTexts(), []);
   }
 
@@ -42,7 +42,7 @@ export class Hand {
   }
   async untilMessage(kind) {
     const head = this.page.locator(`#ring g.${kind} .head`);
-    while ((await head.count()) === 0) await this.pass(0.02);
+    while ((await head.count()) === 0) await this.advance(0.02);
     return head.first().boundingBox();
   }
   async onMessage(kind, action) {
@@ -76,10 +76,10 @@ export class Hand {
       dataTransfer.items.add(new File([content], 'dropped.json'));
       dispatchEvent(new DragEvent('drop', { dataTransfer }));
     }, text);
-    await this.rest();
+    await this.settle();
   }
 
-  async pass(seconds) {
+  async advance(seconds) {
     await this.page.evaluate(
       async (span) => {
         const { playground, snowflk: viewer } = window;
@@ -90,7 +90,7 @@ export class Hand {
       },
       Math.round(seconds * 1e6),
     );
-    await this.rest();
+    await this.settle();
   }
 
   role(node) {

@@ -1,7 +1,7 @@
 // The label and colour of each kind of message.
 import { GRANTED, OPAQUE, REFUSED, type Run } from '../model/run.ts';
 
-export interface Looks {
+export interface MessageStyle {
   label: string;
   kind:
     | 'vote'
@@ -16,7 +16,7 @@ export interface Looks {
     | 'held';
 }
 
-const OF_READS: Record<string, string> = {
+const READ_LABELS: Record<string, string> = {
   read_index: 'may I read?',
   read_index_reply: 'read index',
   read_round: 'still leader?',
@@ -25,7 +25,7 @@ const OF_READS: Record<string, string> = {
   lease_grant: '✓ lease',
 };
 
-function looksOf(name: string, answer: number, entries: number): Looks {
+function styleOf(name: string, answer: number, entries: number): MessageStyle {
   const vote = name.startsWith('pre_vote') ? 'pre-vote' : name.includes('vote') ? 'vote' : '';
   const plain = name.replaceAll('_', ' ');
   const appends = name === 'append_entries';
@@ -34,7 +34,7 @@ function looksOf(name: string, answer: number, entries: number): Looks {
   if (answer === OPAQUE)
     return { label: plain, kind: vote ? 'vote' : appends ? 'entries' : 'other' };
   if (vote) return { label: name.endsWith('reply') ? vote : `${vote}?`, kind: 'vote' };
-  if (name in OF_READS) return { label: OF_READS[name], kind: 'read' };
+  if (name in READ_LABELS) return { label: READ_LABELS[name], kind: 'read' };
   if (!appends) return { label: plain, kind: 'other' };
   if (entries === 0) return { label: 'heartbeat', kind: 'heartbeat' };
   const count = entries === 255 ? 'many' : entries;
@@ -54,5 +54,5 @@ export function messageIn(run: Run, table: '' | 'lost_' | 'wait_', at: number) {
     answer = text.endsWith('yes') ? GRANTED : text.endsWith('no') ? REFUSED : 0;
     entries = Number(/entries: (\d+)/.exec(text)?.[1] ?? 0);
   }
-  return { name, text, ...looksOf(name, answer, entries) };
+  return { name, text, ...styleOf(name, answer, entries) };
 }

@@ -1,16 +1,16 @@
 // The form that sends SET and GET to a chosen node.
 import { button, element, setText } from '../base/dom.ts';
-import { sentenceOf, useKey, type Member, type Said } from './demo.ts';
+import { errorMessage, getOrSet, type Member, type NodeReply } from './demo.ts';
 
 /** Quotes a value, so that it cannot be mistaken for UI text. */
-export function textOfValue(said: Said): string {
-  return said.text === null ? 'no such key' : `"${said.text}"`;
+export function textOfValue(reply: NodeReply): string {
+  return reply.text === null ? 'no such key' : `"${reply.text}"`;
 }
 
-function textOfAnswer(said: Said, writes: boolean): string {
-  if (said.outcome === 'ok') return writes ? 'OK' : textOfValue(said);
-  const doubt = writes && said.outcome === 'unknown' ? 'outcome unknown' : 'failed';
-  return `${doubt} (${said.text})`;
+function textOfAnswer(reply: NodeReply, writes: boolean): string {
+  if (reply.outcome === 'ok') return writes ? 'OK' : textOfValue(reply);
+  const failure = writes && reply.outcome === 'unknown' ? 'outcome unknown' : 'failed';
+  return `${failure} (${reply.text})`;
 }
 
 function field(name: string, input: HTMLElement): HTMLElement {
@@ -21,13 +21,13 @@ function textInput(id: string, value: string): HTMLInputElement {
   return element('input', { id, value, maxlength: '256', ...plain });
 }
 
-export class Box {
+export class KeyForm {
   private readonly key = textInput('box-key', 'x');
   private readonly value = textInput('box-value', '1');
   private readonly node = element('select', { id: 'box-node' });
   private readonly answer = element('p', { id: 'box-answer', role: 'status' });
-  private asks = 0;
-  readonly place = element(
+  private requestCount = 0;
+  readonly container = element(
     'form',
     { id: 'box', 'aria-label': 'Write and read' },
     element(
@@ -42,8 +42,8 @@ export class Box {
     this.answer,
   );
 
-  constructor(private readonly acted: () => void) {
-    this.place.addEventListener('submit', (event) => {
+  constructor(private readonly onRequest: () => void) {
+    this.container.addEventListener('submit', (event) => {
       event.preventDefault();
       void this.ask(this.value.value);
     });
@@ -60,20 +60,20 @@ export class Box {
 
   private async ask(value?: string): Promise<void> {
     const writes = value !== undefined;
-    const ask = ++this.asks;
+    const ask = ++this.requestCount;
     const asked = `${writes ? 'SET' : 'GET'} through n${this.node.value}`;
     const show = (text: string, outcome: string) => {
-      if (ask !== this.asks) return; // Superseded by a later request.
+      if (ask !== this.requestCount) return; // Superseded by a later request.
       setText(this.answer, `${asked}: ${text}`);
       this.answer.dataset.outcome = outcome;
     };
-    this.acted();
+    this.onRequest();
     show('waiting ...', 'waits');
     try {
-      const said = await useKey(this.node.value, this.key.value, value);
-      show(textOfAnswer(said, writes), said.outcome);
+      const reply = await getOrSet(this.node.value, this.key.value, value);
+      show(textOfAnswer(reply, writes), reply.outcome);
     } catch (error) {
-      show(sentenceOf(error), 'failed');
+      show(errorMessage(error), 'failed');
     }
   }
 }
