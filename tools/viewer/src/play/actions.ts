@@ -89,7 +89,7 @@ function canCorrupt(
 }
 
 function rot(cursor: Cursor, state: NodeState, entry: number): Action {
-  const note = `You flip a bit of entry ${entry} on the disk of n${state.node}. A restart reads it.`;
+  const note = `You flip a bit of entry ${entry} on n${state.node}'s disk. A restart reads it.`;
   return action(
     'Corrupt a byte',
     note,

@@ -183,7 +183,7 @@ export class Playground implements ViewerHooks, PlaygroundCommands {
     element('a', { href, download: FILE }).click();
     URL.revokeObjectURL(href);
     this.notice.showStatus(
-      `To reproduce this run (digest ${digest}): ${programOf(implementationIn(text))} sim run ${FILE}`,
+      `To reproduce digest ${digest}: ${programOf(implementationIn(text))} sim run ${FILE}`,
     );
   }
 

@@ -108,7 +108,7 @@ export class NetworkLayer {
     this.links.replaceChildren(...shapes, ...cuts);
   }
 
-  /** Draws messages, with labels where they fit. `occupied` lists areas that are already occupied. */
+  /** Draws messages, with labels where they fit. `occupied` lists the areas to avoid. */
   drawFlights(layout: Layout, flights: Flight[], bounds: Box, occupied: Box[]): void {
     const { positions, size } = layout;
     const arrow = Math.max(10, size * 0.115);
