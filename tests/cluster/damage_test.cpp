@@ -52,7 +52,7 @@ void check_warnings_of_state(const testing::Scratch& scratch, const std::string&
     std::vector<std::byte> bytes(bitcask::kIdsFileBytes);
     bitcask::encode_ids(ids, bytes);
     std::ofstream{data + "/ids.0", std::ios::binary} << as_text(bytes);
-    const std::string said = differs ? "holds wrong data" : "is in doubt";
+    const std::string said = differs ? "holds wrong data" : "may have diverged";
     const std::string to = differs ? " wrong" : " doubted";
     CHECK(testing::snowflk(scratch, std::string{"backup "} + data + to).err.contains(said));
     const auto inspected = testing::snowflk(scratch, "inspect " + data);
@@ -153,10 +153,10 @@ TEST_CASE("a backup of a busy node is restored as a new cluster") {
   REQUIRE(answers(source, {"SET", "last", "too late"}, "OK"));
   for (LocalNode& node : nodes) cluster.kill(node);
   CHECK(testing::snowflk(scratch, "backup " + source.data + " d")
-            .err.contains("does not run, so it may be behind"));
+            .err.contains("is not running, so it may be behind"));
 
   testing::check_refused(scratch, "backup " + source.data + " a", "it is not empty");
-  testing::check_refused(scratch, "restore c new", "another --cluster-id");
+  testing::check_refused(scratch, "restore c new", "a --cluster-id other than");
   testing::check_refused(scratch, "restore c new --cluster-id 77 --node-id 4",
                          "not among the members");
   CHECK(testing::snowflk(scratch, "serve --data-dir c --config " + source.config)
@@ -168,7 +168,7 @@ TEST_CASE("a backup of a busy node is restored as a new cluster") {
   check_warnings_of_state(scratch, source.data);
   for (const char* ids : {"/ids.0", "/ids.1"}) std::filesystem::remove(source.data + ids);
   CHECK(
-      testing::snowflk(scratch, "inspect " + source.data).err.contains("no file ids.* is intact"));
+      testing::snowflk(scratch, "inspect " + source.data).err.contains("no ids.* file is intact"));
   // Either file of a hint is enough. The newest ones may have had no copy yet.
   const std::vector<std::filesystem::path> files{
       std::filesystem::directory_iterator{scratch.path("c")}, {}};

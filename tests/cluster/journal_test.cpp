@@ -152,7 +152,7 @@ TEST_CASE("a journal that is truncated begins anew, and the node goes on") {
   std::filesystem::resize_file(server.journal(), 0);
   server.set(3, 20);
   server.kill();
-  CHECK(server.log().contains("/journal was truncated: it begins anew"));
+  CHECK(server.log().contains("/journal was truncated: starting a new one"));
   CHECK((testing::read_whole(server.journal() + ".old") == old));
   const Scratch scratch;
   CHECK(testing::snowflk(scratch, "sim replay " + server.journal()).exit == 0);

@@ -14,7 +14,7 @@ TEST_CASE("a cluster under load grows from one to three, swaps members, and shri
   CHECK(cluster.becomes_healthy(3));
   CHECK(cluster.ends_with_line(2, "member add 2 3", "voters: 1,2,3"));
   CHECK(cluster.fails(2, "member give-up 3", 1, "uses its newest version"));
-  CHECK(cluster.fails(2, "member give-up 4", 1, "no member was given up"));
+  CHECK(cluster.fails(2, "member give-up 4", 1, "no member was excluded"));
   CHECK(cluster.ends_with_line(2, "member transfer 3", "member 3 leads"));
   CHECK(cluster.ends_with_line(1, "member transfer 1", "member 1 leads"));
 
@@ -72,7 +72,7 @@ TEST_CASE("a wrong newcomer or number is refused with the reason") {
   CHECK(typed.err.contains("Counter"));
   CHECK(!std::filesystem::exists(cluster.path("new")));
 
-  CHECK(cluster.fails(1, "member add 2 --timeout 0s", 1, "no newcomer 2"));
+  CHECK(cluster.fails(1, "member add 2 --timeout 0s", 1, "no joining node 2"));
   CHECK(cluster.fails(1, "member remove 2", 1, "there is no member 2"));
   CHECK(cluster.fails(1, "member promote 2", 1, "there is no member 2"));
   CHECK(cluster.fails(1, "member address 2 a:1", 1, "there is no member 2"));
@@ -87,7 +87,7 @@ TEST_CASE("a wrong newcomer or number is refused with the reason") {
   cluster.start(3, {"--join", cluster.at(1)});
   CHECK(wait_until(
       kEnough, [&] { return testing::lines_of(cluster.run(1, "member list").out).size() == 4; }));
-  CHECK(cluster.fails(1, "member add 3 --timeout 0s", 1, "newcomer 2 waits too"));
+  CHECK(cluster.fails(1, "member add 3 --timeout 0s", 1, "node 2 is also waiting to join"));
   CHECK(cluster.becomes_healthy(1));
 }
 
@@ -95,7 +95,7 @@ TEST_CASE("a member gets no address that is wrong, or that of another one") {
   GrowingCluster cluster;
   for (const char* wrong : {"word", "a:70000", "a:1@b", "", "a:1\r\n"}) {
     CHECK(ask(cluster.node(1), {"RAFT.CHANGE", "ADDRESS", "1", wrong})
-              .starts_with("ERR that is no address"));
+              .starts_with("ERR invalid address"));
   }
   CHECK(ask(cluster.node(1), {"RAFT.CHANGE", "ADD", "2", "5", "0.0.0.0:1"}) ==
         "ERR the other members cannot connect to 0.0.0.0:1");
@@ -178,7 +178,7 @@ TEST_CASE("a newcomer whose number was given to another one does not start") {
   REQUIRE(cluster.ends_with_line(1, "member add 2", "voters: 1,2"));
   CHECK(cluster.fails(
       "serve --data-dir n2 --join " + cluster.at(1) + " --listen-peers " + cluster.peer_at(2), 1,
-      "another node runs with number 2"));
+      "another node is running with id 2"));
 }
 
 TEST_CASE("a restore voids the members and addresses of the backup") {
@@ -189,11 +189,11 @@ TEST_CASE("a restore voids the members and addresses of the backup") {
   for (const u32 id : {1U, 2U, 3U}) cluster.kill(id);
   REQUIRE(cluster.run("backup n3 saved").exit == 0);
   CHECK(cluster.run("inspect saved --verify").exit == 0);
-  CHECK(cluster.fails("restore saved n4 --members 3", 1, "needs another --cluster-id"));
+  CHECK(cluster.fails("restore saved n4 --members 3", 1, "needs a --cluster-id other than"));
   const testing::Ran three = cluster.run("restore saved three --cluster-id 8");
   CHECK(three.out.starts_with("cluster=8 node=3"));
   CHECK(three.out.ends_with(" members=1,2,3\n"));
-  CHECK(three.err.contains("raise each counter of fencing tokens"));
+  CHECK(three.err.contains("raise each fencing token counter"));
   CHECK(three.err.contains("In the restored cluster 1,2,3 are voters"));
   CHECK(cluster.run("restore saved two --cluster-id 8 --members 3,2 --json")
             .out.ends_with(",\"members\":[2,3]}\n"));
@@ -266,7 +266,7 @@ TEST_CASE("a joining node that restarts while its target is down asks again") {
   REQUIRE(logs("will retry"));
   cluster.found();
   if (loses_number) {
-    CHECK(logs("snowflk: another node runs with number 2"));
+    CHECK(logs("snowflk: another node is running with id 2"));
   } else {
     REQUIRE(tells(cluster.node(2), "raft_peers_up:1"));
     CHECK(cluster.ends_with_line(1, "member add 2", "voters: 1,2"));

@@ -136,7 +136,8 @@ TEST_CASE("without a majority, a call says whether it may have been carried out"
   Nodes nodes{2};
   nodes.configs[0].patience = std::chrono::milliseconds{200};
   CHECK(error_in(nodes.start(0).submit(Mark{})) ==
-        "Unavailable: mark: CLUSTERDOWN this node waits until its cluster begins, or adds it");
+        "Unavailable: mark: CLUSTERDOWN this node is waiting for its cluster to bootstrap or to "
+        "add it");
   CHECK(nodes[0].status().state == "waiting");
 
   nodes.configs[0].patience = std::chrono::seconds{1};

@@ -70,13 +70,13 @@ TEST_CASE("a node with a wrong configuration does not start, and says why") {
   CHECK_THAT(refusal_of(good, [](auto& it) { it.settings["segment_sise"] = "1MiB"; }),
              Contains("did you mean 'segment_size'"));
   CHECK_THAT(refusal_of(good, [](auto& it) { it.settings["journal"] = "file"; }),
-             Contains("invalid_argument: journal: only the command serve"));
+             Contains("invalid_argument: journal: supported only by the serve"));
   CHECK_THAT(refusal_of(good, [](auto& it) { it.sessions = 0; }),
              Contains("sessions: expected a number from 1 to 512"));
   CHECK_THAT(refusal_of(good, [](auto& it) { it.file = it.data_dir + ".yml"; }),
              Contains("invalid_argument: cannot open"));
   CHECK_THAT(refusal_of(good, [](auto& it) { it.bootstrap = false; }),
-             Contains("runtime_error: there is no directory") && Contains("with bootstrap, once"));
+             Contains("runtime_error: there is no directory") && Contains("set bootstrap for"));
   CHECK(!std::filesystem::exists(good.data_dir));
   CHECK(running_nodes() == 0);
 }
@@ -222,7 +222,7 @@ TEST_CASE("a node that holds pending_max calls lets the next one wait, and then 
   REQUIRE(soon([&] { return node.status().leadership.is_self; }));
   for (int count = 0; count < 2; ++count) node.read(Marks{}, [&](auto) { called += 1; });
   CHECK(error_in(node.submit(Mark{})) ==
-        "Unavailable: BUSY the node holds too many calls (pending_max)");
+        "Unavailable: BUSY the node has too many pending calls (pending_max)");
   gate.open();
   REQUIRE(soon([&] { return called == 2; }));
   CHECK(soon([&] { return error_in(node.read(Marks{})).empty(); }));
@@ -250,8 +250,8 @@ TEST_CASE("a command that throws no std::exception stops the node, and not the p
   const Nodes nodes{1};
   Node<Shouts> node{nodes.configs[0]};
   CHECK(error_in(node.submit(Panic{})) ==
-        "OutcomeUnknown: panic: the node has stopped: a command has thrown something that is no "
-        "std::exception");
+        "OutcomeUnknown: panic: the node has stopped: a command has thrown an exception not "
+        "derived from std::exception");
   CHECK(node.status().state == "stopped");
 }
 

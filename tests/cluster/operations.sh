@@ -162,7 +162,7 @@ sed -i '/^late\|^write/d' users
 says exit=0 reload
 soon '^snowflk_reload_failed 0' get 9301 /metrics
 says WRONGPASS as write ping
-says 'warning: member 1: it has other users' run admin status
+says 'warning: member 1: it has different users' run admin status
 
 echo "== An authority with new dates, and a system that asks for TLS 1.3"
 openssl x509 -in certs/ca.crt -signkey certs/ca.key -days 99 -out renewed.crt

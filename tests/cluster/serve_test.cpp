@@ -116,7 +116,7 @@ TEST_CASE("a path that is no node's directory gives exit code 1: a retry would n
   std::filesystem::create_directory(place);
   std::ofstream{place + "/notes.txt"} << "mine";
   CHECK(ends() == "with exit code 1");
-  CHECK(contents(bench.log).find("holds 'notes.txt', which is no file of a node") !=
+  CHECK(contents(bench.log).find("holds 'notes.txt', which is not a snowflk file") !=
         std::string::npos);
 }
 
@@ -259,7 +259,7 @@ TEST_CASE("a demo whose nodes end at once says why, and does not wait for a lead
   CHECK(text.find("has ended with exit code 1: ") != std::string::npos);
   CHECK(text.find("bootstrap") != std::string::npos);
   CHECK(text.find("elected no leader") == std::string::npos);
-  CHECK(text.find("its data and logs stay in " + place) != std::string::npos);
+  CHECK(text.find("data and logs stay in " + place) != std::string::npos);
 }
 
 TEST_CASE("a demo that cannot print, or has no place for its data, ends with exit code 2") {

@@ -27,7 +27,7 @@ TEST_CASE("a newcomer without the users of its cluster is admitted only on deman
   cluster.start(2, {"--join", cluster.at(1), "--node-id", "2"});
   REQUIRE(tells(cluster.node(2), "raft_state:waiting"));
   const std::string login = " --user boss --password-file password";
-  const std::string weak = "node 2 guards less than the members";
+  const std::string weak = "node 2 has weaker security settings than the members";
   CHECK(cluster.fails(1, "member add 2" + login, 1, weak));
   CHECK(cluster.fails(1, "member swap --add 2 --remove 1" + login, 1, weak));
   CHECK(cluster.ends_with_line(1, "member add 2 --learner --allow-weaker" + login, "voters: 1; "));
@@ -63,7 +63,7 @@ TEST_CASE("two nodes with one number are named") {
   cluster.start(4, {"--join", cluster.at(1), "--node-id", "3"});
   REQUIRE(tells(cluster.node(4), "raft_state:waiting"));
   cluster.start(3, {});
-  CHECK(status_says(cluster, 4, "member 3: two nodes have this number"));
+  CHECK(status_says(cluster, 4, "member 3: two nodes claim this id"));
 }
 
 TEST_CASE("a leader says that a failed transfer has ended its lease") {

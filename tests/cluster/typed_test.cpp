@@ -111,20 +111,21 @@ TEST_CASE("each call of C++ clients counts once, although leaders are killed mea
 TEST_CASE("a program of another type is refused by clients, peers and directories, by name") {
   TestCluster cluster{{}, "counter"};
   Client<Numbers> numbers{addresses_of(cluster.nodes())};
-  CHECK_THROWS_WITH(numbers(Numbers::Size{}),
-                    addresses_of(cluster.nodes())[0] +
-                        ": it replicates Counter, and this program Map from text to whole "
-                        "number of 32 bits");
+  CHECK_THROWS_WITH(
+      numbers(Numbers::Size{}),
+      addresses_of(cluster.nodes())[0] +
+          ": it replicates Counter, but this program replicates Map from text to whole "
+          "number of 32 bits");
 
   LocalNode& node = cluster.follower();
   const LocalNode& leader = cluster.leader();
   node.process->signal(SIGTERM);
   REQUIRE(node.process->wait(10'000));
   CHECK(served_by("snowflk", node)
-            .find("is refused: it replicates Counter, and this program the "
+            .find("is refused: it replicates Counter, but this program replicates the "
                   "key-value store") != std::string::npos);
   CHECK(served_by("profiles", node)
-            .find("is refused: it replicates Counter, and this program Map "
+            .find("is refused: it replicates Counter, but this program replicates Map "
                   "from text to Profile") != std::string::npos);
   CHECK(wait_until(seconds(10), [&] { return served_by("counter", node).contains("is up"); }));
 

@@ -37,7 +37,7 @@ exits 3 my_raft sim hunt --waive only_conflicts_removed,committed_is_stored --fa
 exits 3 my_raft sim run waived/*.min.json
 says 'state_machine_safety does not hold'
 says 'removes its entries'
-never_says 'they conflict'
+never_says 'it conflicts with the leader'
 
 for words in '--nodes 0..3' '--nodes 5..3' '--nodes 5' '--stage last' '--waive all'; do
   exits 1 eval "my_raft sim run calm.json $words"

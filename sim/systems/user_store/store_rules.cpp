@@ -40,7 +40,7 @@ std::string client_operation(const History& history, OperationId id) {
 
 /// In a shrunk schedule the times are often equal, so words give the order.
 std::string unexplained(const History& history, std::span<const OperationId> named) {
-  std::string sentence = "no order of operations explains ";
+  std::string sentence = "these operations are not linearizable: ";
   for (std::size_t at = 0; at < named.size(); ++at) {
     if (at != 0) {
       const bool follows = history.operation(named[at - 1]).returned_event <

@@ -96,11 +96,12 @@ TEST_CASE("fields that only changed places are found by name, and give the same 
 
 TEST_CASE("any other change of a field is refused with the type and the field") {
   CHECK(refusal_of<first::Spot, grown::Spot>() ==
-        "its Box lacks the field 'content.z', which that of this program has");
+        "its Box lacks the field 'content.z', which this program's type has");
   CHECK(refusal_of<grown::Spot, first::Spot>() ==
-        "its Box has the field 'content.z', and that of this program does not");
+        "its Box has the field 'content.z', which this program's type lacks");
   CHECK(refusal_of<i64, i32>() ==
-        "its Box has the field 'content' as 'whole number of 64 bits', and that of this program as "
+        "its Box has the field 'content' as 'whole number of 64 bits', but this program declares "
+        "it as "
         "'whole number of 32 bits'");
   // People read the same kind for each of these pairs.
   using std::chrono::duration;

@@ -217,7 +217,7 @@ struct Wrong {
 TEST_CASE("a type whose command has the name of one of the server's is refused") {
   CHECK(invalid(type_of<Counter>()) == std::nullopt);
   CHECK(invalid(type_of<Wrong>()) ==
-        "the command ping of Wrong has the name of a command of the server: give it a "
+        "the command ping of Wrong has the name of a built-in command: give it a "
         "command_name");
 }
 
@@ -242,8 +242,10 @@ TEST_CASE("types that differ are told apart by name, command and field") {
   };
   CHECK(describe(type_of<Counter>()).starts_with(counter));
   CHECK(why(counter, Growth::refused).empty());
-  CHECK(why("", Growth::allowed) == "it replicates the key-value store, and this program Counter");
-  CHECK(why("Locks\n", Growth::allowed) == "it replicates Locks, and this program Counter");
+  CHECK(why("", Growth::allowed) ==
+        "it replicates the key-value store, but this program replicates Counter");
+  CHECK(why("Locks\n", Growth::allowed) ==
+        "it replicates Locks, but this program replicates Counter");
   CHECK(why("Counter\nadd\n", Growth::allowed).empty());
   CHECK(why("Counter\nadd by=whole number of 64 bits\n", Growth::allowed).empty());
   CHECK(why("Counter\nadd by=whole number of 64 bits\n", Growth::refused) ==

@@ -90,7 +90,7 @@ TEST_CASE("a program names the version of an entry or a snapshot that it lacks")
   Running5<till::V2> newer;
   older.call({"sell", "tea", "3"});
   const std::string lacks = "version 2 of Till, and this program has only version 1";
-  CHECK(older.switch_to(2) == "it begins " + lacks);
+  CHECK(older.switch_to(2) == "it switches to " + lacks);
   CHECK(newer.switch_to(2).empty());
   CHECK(older.load(newer.saved()) == "it holds " + lacks);
   CHECK(older.call({"total"}) == ":3");
@@ -207,7 +207,7 @@ TEST_CASE("programs are compared in the version that the other one names") {
   CHECK(is_other_version(&type_of<till::V1>(), second));
   CHECK(!is_other_version(&type_of<FirstClock>(), second));
   CHECK(program_difference(&type_of<FirstClock>(), second, Growth::allowed) ==
-        "it replicates Till version 2, and this program FirstClock");
+        "it replicates Till version 2, but this program replicates FirstClock");
 }
 
 }  // namespace

@@ -146,9 +146,9 @@ TEST_CASE("the error for a value out of range has its place and the range") {
         "'info'?), found 'inof'");
   CHECK(unsettled(base + "peer_timeout: 10ms\n").starts_with("node.yml:5:15: peer_timeout: "));
   CHECK(unsettled("cluster_id: 1\nnode_id: 0\ndata_dir: d\npeers: '4=h:1'\n") ==
-        "node.yml:2:10: node_id: expected a number from 1 on, found '0'");
+        "node.yml:2:10: node_id: expected a positive integer, found '0'");
   CHECK(unsettled("cluster_id: 0\nnode_id: 4\ndata_dir: d\npeers: '4=h:1'\n") ==
-        "node.yml:1:13: cluster_id: expected a number from 1 on, found '0'");
+        "node.yml:1:13: cluster_id: expected a positive integer, found '0'");
   CHECK(unsettled("cluster_id: 1\nnode_id: 1\ndata_dir: d\npeers:\n  - { id: 1, address: h:1 }\n"
                   "  - { id: 1, address: h:2 }\n") ==
         "node.yml:4:1: peers: member 1 is named twice");

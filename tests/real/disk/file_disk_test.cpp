@@ -338,7 +338,7 @@ TEST_CASE("a node is not created in a directory with other files, but may start 
   const auto refused = Directory::open(place.path, true);
   REQUIRE(!refused);
   CHECK(refused.error().text == "the directory " + place.path +
-                                    " holds 'notes.txt', which is no file of a node: "
+                                    " holds 'notes.txt', which is not a snowflk file: "
                                     "bootstrap in a new or empty directory");
   CHECK(!std::filesystem::exists(place.path + "/LOCK"));
   std::ofstream{place.path + "/" + bitcask::file_name({bitcask::FileKind::meta, 0})} << "";

@@ -164,7 +164,7 @@ TEST_CASE("a full disk refuses a whole batch, unless it only erases") {
   const auto fill = [&] {
     for (; written < 1000; ++written) write_next(written);
   };
-  CHECK_THROWS_WITH(fill(), "the disk is full: erase keys, or make room");
+  CHECK_THROWS_WITH(fill(), "the disk is full: erase keys, or free disk space");
   CHECK(store.size() == written + 1);
   CHECK(store.get("last" + std::to_string(written)).has_value());
 

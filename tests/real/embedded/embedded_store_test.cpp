@@ -276,7 +276,7 @@ TEST_CASE("an embedded store says what is wrong") {
   std::filesystem::create_directory(foreign);
   std::ofstream{foreign + "/letter.txt"} << "Dear Ada";
   CHECK_THROWS_WITH(Bitcask{foreign}, "the directory " + foreign +
-                                          " holds 'letter.txt', which is no file of a store: use a "
+                                          " holds 'letter.txt', which is not a store file: use a "
                                           "new or empty directory");
   std::ofstream{path + "/TYPE"} << "Counter\n";
   CHECK_THROWS_WITH(Bitcask{path}, Catch::Contains("holds a replicated type"));

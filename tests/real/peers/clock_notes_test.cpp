@@ -24,7 +24,7 @@ TEST_CASE("a wrong clock is named, and an old report or an older member is not")
   CHECK(clock_note(members[2], members).contains("by 60.0 s"));
   CHECK(clock_note(members[1], std::span{members}.subspan(1)).contains("by 60.0 s"));
   CHECK(clock_note(members[3], members).empty());
-  CHECK(clock_note(clock_report(90'000, 0, 97'000), members).contains("log is 7 s ahead"));
+  CHECK(clock_note(clock_report(90'000, 0, 97'000), members).contains("timestamp is 7 s ahead"));
 }
 
 }  // namespace

@@ -36,7 +36,7 @@ TEST_CASE("a node with another password differs, but not one with another order 
                             guarded_by(kThreeUsers + "ann read " + kOther)};
   CHECK(oddity_of(members[0], members).empty());
   CHECK(oddity_of(members[1], members).empty());
-  CHECK(oddity_of(members[2], members).contains("other users, rights or passwords"));
+  CHECK(oddity_of(members[2], members).contains("different users, rights or passwords"));
 }
 
 }  // namespace

@@ -341,7 +341,7 @@ TEST_CASE("a command about the server is refused with too many words") {
     Plain client{counter.port()};
     for (int i = 0; i < 1024; ++i) line += " 1";
     client.send(line + "\r\n");
-    CHECK(counter.gets(client, "-ERR this command has at most 1024 words and 65536 bytes\r\n"));
+    CHECK(counter.gets(client, "-ERR this command accepts at most 1024 words and 65536 bytes\r\n"));
   }
 }
 

@@ -127,7 +127,7 @@ TEST_CASE("a run that ends before the other is reported as such") {
   const auto difference = difference_of(recording_of(whole), recording_of(part));
   REQUIRE(difference);
   CHECK(difference->event == 13);
-  CHECK(difference->a == "goes on");
+  CHECK(difference->a == "continues");
   CHECK(difference->b == "has ended");
 }
 
@@ -148,8 +148,10 @@ TEST_CASE("runs of different seeds or scenarios are not compared") {
   const std::string c = header(7, kSchema, 2);
   const std::string d = header(7, trace_file::kSchema);
   CHECK_FALSE(not_comparable(recording_of(a), recording_of(a)));
-  CHECK(*not_comparable(recording_of(a), recording_of(b)) == "runs of two seeds: 7 and 8");
-  CHECK(not_comparable(recording_of(a), recording_of(c))->starts_with("runs of two scenarios"));
+  CHECK(*not_comparable(recording_of(a), recording_of(b)) ==
+        "the runs have different seeds: 7 and 8");
+  CHECK(not_comparable(recording_of(a), recording_of(c))
+            ->starts_with("the runs have different scenarios"));
   CHECK(*not_comparable(recording_of(a), recording_of(d)) ==
         "one is a chain file, the other a trace");
 }
@@ -183,7 +185,7 @@ TEST_CASE("a file that is not a recording is refused with a reason") {
   CHECK(read_recording("").error() == "the file is empty");
   CHECK(read_recording("hello\n").error().starts_with("neither a chain file nor a trace: "));
   const std::string bad = header() + "{}\n{}\n";
-  CHECK(read_recording(bad).error() == "line 2 is no checkpoint");
+  CHECK(read_recording(bad).error() == "line 2 is not a checkpoint");
   // A run that was cut short may leave part of a line.
   const std::string cut = run_of(3, 3000) + R"({"i":40)";
   CHECK(recording_of(cut).lines.size() == 2);

@@ -139,7 +139,7 @@ TEST_CASE("a line that may be a damaged event is refused") {
   const auto refusals = std::to_array<std::pair<std::string, std::string_view>>({
       {txt + "and so on", "2: expected an event, such as 0 :invoke :write 1"},
       {txt + "0", "2: expected :invoke, :ok, :fail or :info"},
-      {txt + "O\t:ok\t:read\t1", "2: expected the number of a process"},
+      {txt + "O\t:ok\t:read\t1", "2: expected a process number"},
       {txt + "0\t:ok\t:read\t[1", "2: expected ']' before the end of the file"},
       {txt + "0 :ok :read 1 0 :invoke :read nil", "2: expected one event in a line, found two"},
       {txt + "0\t:fail\t:read\tnil\tlate\n0\t:inv", "3: expected :invoke, :ok, :fail or :info"},

@@ -191,7 +191,7 @@ TEST_CASE("an incomplete line or list is refused, and not passed over") {
         "2: expected :read, :write ... after the type of the event");
   CHECK(verdict_of("0 :invoke :read nil\n0 ok :read 2\n") ==
         "2: expected a colon before the type of the event");
-  CHECK(verdict_of("()") == "1: expected events of clients, found none");
+  CHECK(verdict_of("()") == "1: expected client events, found none");
   CHECK(verdict_of(R"({"process":0,"type":"invoke","f":"TXN","args":["z","x","1"]})") ==
         "1: expected a supported command, found a step that is neither r nor w in TXN");
 }
@@ -289,11 +289,11 @@ TEST_CASE("histories written for Knossos and Porcupine keep their verdict when r
 TEST_CASE("a text that is not a history is refused with its line and with what was expected") {
   const std::string invoke = R"({"process":0,"type":"invoke","f":"GET","args":["x"]})"
                              "\n";
-  CHECK(verdict_of("") == "1: expected events of clients, found none");
-  CHECK(verdict_of(" \n\n") == "1: expected events of clients, found none");
+  CHECK(verdict_of("") == "1: expected client events, found none");
+  CHECK(verdict_of(" \n\n") == "1: expected client events, found none");
   CHECK(verdict_of("\n\nhello") ==
         "3: expected events as JSON objects ({\"process\": ...}), as EDN maps ({:process ...}), or "
-        "as lines of Jepsen (0 :invoke :write 1)");
+        "as Jepsen log lines (0 :invoke :write 1)");
   CHECK(verdict_of(invoke + R"({"process":0,"type":"ok","f":"G)") ==
         "2: expected a JSON object, one event per line");
   CHECK(verdict_of(invoke + invoke) ==

@@ -62,7 +62,7 @@ TEST_CASE("a stale read is named with the write that it missed") {
   const LinearVerdict verdict = judge_linearizable(h.history());
   CHECK(verdict.judgement == kNo);
   CHECK(verdict.sentence ==
-        "no order of operations explains process 1: SET x 1 -> OK (0.002 s to 0.003 s); "
+        "these operations are not linearizable: process 1: SET x 1 -> OK (0.002 s to 0.003 s); "
         "process 1: SET x 2 -> OK (0.004 s to 0.005 s); "
         "process 2: GET x -> \"1\" (0.008 s to 0.009 s)");
   REQUIRE(verdict.operations.size() == 3);

@@ -111,7 +111,7 @@ TEST_CASE("the model gives every value the type string") {
 TEST_CASE("a command that the model does not know is refused with a reason") {
   Sitting redis;
   CHECK(redis("LPUSH a 1") == "the unknown command 'LPUSH'");
-  CHECK(redis("GET") == "a wrong number of words for GET");
+  CHECK(redis("GET") == "the wrong number of arguments for GET");
   CHECK(redis("MSET a 1 b") == "a key without a value in MSET");
   CHECK(redis("SET a 1 NX XX") == "SET with unknown or conflicting options");
   CHECK(redis("SET a 1 IFEQ") == "SET with unknown or conflicting options");

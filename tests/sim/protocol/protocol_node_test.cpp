@@ -26,7 +26,7 @@ TEST_CASE("a scenario with protocol nodes is refused if it needs whole ones") {
   };
   using Catch::Contains;
   CHECK_THAT(why_not(R"("script": [{"wipe": 1}])"), Contains("\"wipe\" needs whole nodes"));
-  CHECK_THAT(why_not(R"("script": [{"propose": ["INCR", "k"]}])"), Contains("takes only GET"));
+  CHECK_THAT(why_not(R"("script": [{"propose": ["INCR", "k"]}])"), Contains("accepts only GET"));
   CHECK_THAT(why_not(R"("faults": {"disk_full_every": "1s"})"),
              Contains("disk_full_every\" is not for"));
   CHECK_THAT(why_not(R"("node": {"compacts": true})"), Contains("\"node.compacts\" is not for"));

@@ -73,7 +73,7 @@ TEST_CASE("the story tells upgrades, and that versions refuse each other's messa
           {"restart": 1}, {"run": "1s"}, {"upgrade": 1, "version": 0}, {"restart": 1}]})",
       1);
   CHECK(story::has(text, "is killed; it will start 1 version ahead of this build"));
-  CHECK(story::has(text, "is killed; it will start in the version of this build"));
+  CHECK(story::has(text, "is killed; it will start with this build's version"));
   CHECK(story::has(text, "refuses a message from n1: its kind is unknown"));
   const std::string apart = story::told(
       R"({"story": "s", "heal": false, "versions": {"1": -2}, "script": [{"run": "1s"}]})", 1);

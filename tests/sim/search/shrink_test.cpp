@@ -256,7 +256,7 @@ TEST_CASE("the step that makes a node leader says so, and no other step does") {
   Effort effort;
   const auto named = with_leaders_named(recording, effort).scenario.script;
   CHECK(named[0].note.empty());
-  CHECK(named[1].note == "With this, n1 leads term 1.");
+  CHECK(named[1].note == "After this step, n1 leads term 1.");
   CHECK(named[2].note.empty());
   CHECK(named[4].note.empty());
 }

@@ -95,8 +95,8 @@ TEST_CASE("crashes and pauses are never held back, because other events may foll
 
 TEST_CASE("lines that come together are counted together") {
   const std::string text = told(file("storage/disk_full.json"), 1);
-  CHECK(has(text, "times more: its disk refuses to create: no space; has no space for more"));
-  CHECK(count_of(text, "its disk refuses to create: no space\n") <= 2);
+  CHECK(has(text, "times more: its disk fails to create: no space; has no space for more"));
+  CHECK(count_of(text, "its disk fails to create: no space\n") <= 2);
 }
 
 }  // namespace

@@ -17,32 +17,36 @@ TEST_CASE("a voter refuses a candidate whose log is behind, and says so") {
   const std::string text = told(file("replication/figure7.json"), 3);
   // (c) and (d), but no other node.
   CHECK(has(text,
-            "n4    follower          8  refuses its vote to n1 in term 8: its own log is newer"));
+            "n4    follower          8  refuses its vote to n1 in term 8: its own log is more up "
+            "to date"));
   CHECK(has(text,
-            "n5    follower          8  refuses its vote to n1 in term 8: its own log is newer"));
+            "n5    follower          8  refuses its vote to n1 in term 8: its own log is more up "
+            "to date"));
   CHECK(count_of(text, "refuses its vote") == 2);
-  CHECK(has(text, "n4    follower          6  would not vote for n1: its own log is newer\n"));
+  CHECK(has(
+      text,
+      "n4    follower          6  rejects the pre-vote of n1: its own log is more up to date\n"));
 }
 
 TEST_CASE("a server that hears its leader refuses a vote request and its term") {
   const std::string text = told(file("bugs/S01_late_request_deposes_a_leader.json"), 1);
-  CHECK(has(text, "1  refuses its vote to n3 in term 2: it hears its leader, n1\n"));
+  CHECK(has(text, "1  refuses its vote to n3 in term 2: it recently heard from its leader, n1\n"));
 }
 
 TEST_CASE("a refused pre-vote is told in one line with its reason") {
   const std::string rejoin = told(file("election/disruptive_rejoin.json"), 1);
-  CHECK(has(rejoin, "would not vote for n3: it hears its leader, n1\n"));
-  CHECK(has(rejoin, "would not vote for n3: it leads term 1\n"));
+  CHECK(has(rejoin, "rejects the pre-vote of n3: it recently heard from its leader, n1\n"));
+  CHECK(has(rejoin, "rejects the pre-vote of n3: it leads term 1\n"));
   CHECK(has(told(file("replication/figure8.json"), 1),
-            "would not vote for n1: it is in term 3 already\n"));
+            "rejects the pre-vote of n1: it is in term 3 already\n"));
 }
 
 TEST_CASE("the story tells the consistency check and the search for the point of agreement") {
   const std::string text = told(file("replication/figure7.json"), 3);
   CHECK(has(text, "lacks entry 10: refuses the entries after it, as its log ends at 4\n"));
-  CHECK(has(text, "n1    leader            8  goes back to entry 5 for n3\n"));
+  CHECK(has(text, "n1    leader            8  lowers nextIndex to 5 for n3\n"));
   CHECK(has(text, "its entry 10 has term 3, not 6: refuses the entries after it\n"));
-  CHECK(has(text, "n1    leader            8  goes back to entry 4 for n7\n"));
+  CHECK(has(text, "n1    leader            8  lowers nextIndex to 4 for n7\n"));
   CHECK(has(told(file("replication/figure8.json"), 1),
             "n3    follower          4  lacks entry 2: refuses the entries after it, as its log "
             "ends at 1\n"));
@@ -63,9 +67,9 @@ TEST_CASE("entries that a leader sent ahead beyond a gap are refused only once")
 TEST_CASE("in a run of many operations, only refusals that depend on the logs are told") {
   const std::string text = told(R"({"story": "Any.", "swarm": true, "generator": 9})", 13, false);
   CHECK(!has(text, "it voted for"));
-  CHECK(!has(text, "would not vote"));
+  CHECK(!has(text, "rejects the pre-vote"));
   CHECK(!has(text, "lacks entry"));
-  CHECK(has(text, "its own log is newer"));
+  CHECK(has(text, "its own log is more up to date"));
 }
 
 }  // namespace

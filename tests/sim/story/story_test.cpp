@@ -14,7 +14,7 @@ TEST_CASE("the story of an isolated leader tells what it appends, commits and re
   CHECK(has(text, "appends entry 1: no-op (term 1)"));
   CHECK(has(text, "appends entry 3: SET x alone (term 1)"));
   CHECK(has(text, "commits entry 2: SET x everybody"));
-  CHECK(has(text, "removes its entries from 3 on"));
+  CHECK(has(text, "truncates its log from entry 3"));
   CHECK(has(text, "log 1 1 2 2 | commit 4"));
   CHECK(has(text, "n1 n2 n3: log 1 1 2 2 | commit 4"));
 }
@@ -56,7 +56,7 @@ TEST_CASE("frequent events of clients, clocks and disks are summed up in a line 
   CHECK(gathered.take(VirtualTime{9}, false).empty());
   const auto lines = gathered.take(VirtualTime{9}, true);
   REQUIRE(lines.size() == 2);
-  CHECK(lines[0].text == "clients: 1 asked, 1 answered");
+  CHECK(lines[0].text == "clients: 1 sent, 1 answered");
   CHECK(lines[0].at == VirtualTime{6});
   CHECK(lines[1].text == "wall clocks jump, 2 times in all: n1 n3");
   CHECK(gathered.take(VirtualTime{10}, true).empty());
@@ -104,7 +104,7 @@ TEST_CASE("what a node does again and again is told once and counted") {
   const std::string text = told(R"({"story": "s", "script": [{"until": "leader", "as": "l"},
     {"isolate": "l"}, {"until": "leader", "as": "m"}, {"run": "5s"}]})",
                                 1);
-  CHECK(has(text, " times more: hears no leader"));
+  CHECK(has(text, " times more: times out: starts a pre-vote"));
 }
 
 TEST_CASE("a long log is printed as counted terms") {

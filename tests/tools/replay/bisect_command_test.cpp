@@ -38,7 +38,7 @@ TEST_CASE("files that cannot be compared are refused, and the message says why")
     CHECK(ran.exit == 1);
     CHECK(contains(ran.err, why));
   };
-  refused("sim bisect a b", "runs of two seeds: 3 and 4");
+  refused("sim bisect a b", "the runs have different seeds: 3 and 4");
   refused("sim bisect a t", "one is a chain file, the other a trace");
   refused("sim bisect a empty", "empty: the file is empty");
   refused("sim bisect a text", "text: neither a chain file nor a trace");
@@ -102,7 +102,7 @@ TEST_CASE("a trace that was cut short within a line ends with the line before") 
   const Ran compared = snowflk(scratch, "sim bisect whole cut");
   CHECK(compared.exit == 6);
   CHECK(contains(compared.out, "event 66 at "));
-  CHECK(contains(compared.out, "A: goes on\n    B: has ended"));
+  CHECK(contains(compared.out, "A: continues\n    B: has ended"));
 }
 
 TEST_CASE("the world is shown at any event or time, forwards and backwards") {

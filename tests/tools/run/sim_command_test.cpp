@@ -37,9 +37,9 @@ TEST_CASE("the story of an isolated leader uses the words of the paper") {
   const Scratch scratch;
   const Ran ran = snowflk(scratch, "sim run " + kIsolated + " --seed 7 --legend");
   CHECK(contains(ran.out, "is elected: leads term 1"));
-  CHECK(contains(ran.out, "steps down as leader of term 1: no majority answers it"));
+  CHECK(contains(ran.out, "steps down as leader of term 1: it lost its quorum"));
   CHECK(contains(ran.out, "votes for n"));
-  CHECK(contains(ran.out, "removes its entries from"));
+  CHECK(contains(ran.out, "truncates its log from"));
   CHECK(contains(ran.out, "virtual time since the run began"));
   CHECK(!contains(ran.out, "\x1b"));
 }
@@ -491,7 +491,7 @@ TEST_CASE("a replay checks the first line of its trace too") {
   CHECK(build.exit == 0);
   CHECK(build.err.find("recorded by build other-") != std::string::npos);
   scratch.file("empty", "");
-  CHECK(snowflk(scratch, "sim replay empty").err.find("is empty: this is no trace") !=
+  CHECK(snowflk(scratch, "sim replay empty").err.find("is empty: this is not a trace") !=
         std::string::npos);
 }
 

@@ -40,7 +40,8 @@ TEST_CASE("a directory that was made for other members is refused") {
   rig.reopen();
   CHECK(rig.store.state() == StoreState::failed);
   CHECK(rig.store.reason() ==
-        "the directory was made in a cluster of the members 1 2 3, but this one has the members "
+        "the directory was created for a cluster with the members 1 2 3, but this one has the "
+        "members "
         "1 2: their majorities need not overlap, and what was acknowledged could be lost");
   rig.options.members = {{1}, {2}, {3}};
   rig.reopen();

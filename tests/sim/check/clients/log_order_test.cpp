@@ -204,7 +204,8 @@ TEST_CASE("a violation names the few operations that fit no order, and which jud
   run.h.done(2, "GET x", "1");
   CHECK(
       run.both() ==
-      "linearizability: no order of operations explains process 1: SET x 1 -> OK (0.018 s to 0.019 "
+      "linearizability: these operations are not linearizable: process 1: SET x 1 -> OK (0.018 s "
+      "to 0.019 "
       "s); process 1: SET x 2 -> OK (0.020 s to 0.021 s); process 2: GET x -> \"1\" (0.024 s to "
       "0.025 s). The log agrees: process 2: GET x -> \"1\" (0.024 s to 0.025 s) fits no state "
       "between entry 11, which others had seen before, and entry 11, the last one applied by then");
@@ -223,7 +224,7 @@ TEST_CASE("a lost write is reported before its consequences") {
                            "found a valid order of all operations"));
   run.h.done(2, "GET x", "1");
   CHECK(run.both().starts_with("acknowledged_survives: process 1: SET x 2 -> OK"));
-  CHECK(run.both().find("The search without the log agrees: no order of operations explains "
+  CHECK(run.both().find("The search without the log agrees: these operations are not linearizable: "
                         "process 1: SET x 1 -> OK") != std::string::npos);
 }
 

@@ -104,16 +104,18 @@ TEST_CASE("every claim of a certificate is checked against the world") {
     return why_invalid(changed, run.world, committed_log_of(*run.checks)).value_or("valid");
   };
   CHECK(why([](Certificate&) {}) == "valid");
-  CHECK(why([](Certificate& c) { c.nodes = 4; }) == "it is about a cluster of another size");
+  CHECK(why([](Certificate& c) { c.nodes = 4; }) ==
+        "the certificate is for a cluster of a different size");
   CHECK(why([](Certificate& c) { c.refusals.pop_back(); }) ==
         "the other 2 of 3 nodes are a majority");
   CHECK(why([](Certificate& c) { c.refusals[1] = c.refusals[0]; }) == "n1 is counted twice");
   CHECK(why([](Certificate& c) { c.refusals[1].node = NodeId{3}; }) == "n3 takes part");
   CHECK(why([](Certificate& c) { c.refusals[1].reason = "no"; }) ==
-        "n2 gives another reason than: no");
-  CHECK(why([](Certificate& c) {
-          c.refusals[1].damages.clear();
-        }).starts_with("n2 refuses, though nothing on its disk was damaged there: seg-"));
+        "n2 reports a reason other than: no");
+  CHECK(
+      why([](Certificate& c) {
+        c.refusals[1].damages.clear();
+      }).starts_with("n2 reported corruption at a place where the simulator injected none: seg-"));
   CHECK(why([](Certificate& c) { c.holders.clear(); }).starts_with("n3 holds entry "));
   CHECK(why([](Certificate& c) {
           c.holders.push_back(NodeId{1});

@@ -57,7 +57,7 @@ TEST_CASE("a node that is told to stop may leave requests only when its time is 
   CHECK(Stopping{}.is_told_to_stop().ends(milliseconds(1199), 0).empty());
   CHECK(Stopping{}.is_told_to_stop().ends(milliseconds(1200), 3).empty());
   CHECK(Stopping{}.is_told_to_stop().ends(milliseconds(1199), 3) ==
-        "node 2 was told to stop, and ended at 0.000000 s without an answer to 3 accepted "
+        "node 2 was told to stop, and exited at 0.000000 s without an answer to 3 accepted "
         "requests, though it had more time");
   CHECK(Stopping{}.ends(milliseconds(1), 3).empty());  // Nobody told it to stop.
 }

@@ -204,15 +204,15 @@ TEST_CASE("a recorded step that makes no sense is refused with a reason") {
   CHECK(refusal_of(R"({"bad_sector": 1, "file": "meta.0", "entry": 2})") ==
         "\"bad_sector\" takes \"entry\" or \"file\", not both");
   CHECK(refusal_of(R"({"stale_read": 1, "entry": 2, "byte": 7})") ==
-        "beside \"stale_read\", \"byte\" needs \"file\"");
+        "with \"stale_read\", \"byte\" needs \"file\"");
   CHECK(refusal_of(R"({"misdirected_read": 1, "file": "meta.0"})") ==
         "\"misdirected_read\" needs \"other_file\" (the file that has the other page)");
   CHECK(refusal_of(R"({"misdirected_read": 1, "file": "meta.0", "other": 3})") ==
-        "beside \"file\", \"other_file\" names the other page");
+        "with \"file\", \"other_file\" names the other page");
   CHECK(refusal_of(R"({"misdirected_write": 1, "file": "meta.0", "other_file": "x"})")
             .starts_with("expected the name of a file"));
   CHECK(refusal_of(R"({"misdirected_write": 1, "entry": 1, "other": 2, "other_byte": 2})") ==
-        "beside \"misdirected_write\", \"other_byte\" needs \"file\"");
+        "with \"misdirected_write\", \"other_byte\" needs \"file\"");
   CHECK(refusal_of(R"({"bad_sector": 1, "file": "meta.0", "once": true})") ==
         "\"once\" cannot stand beside \"bad_sector\"");
   CHECK(refusal_of(R"({"jump": 1})") ==
