@@ -1,4 +1,4 @@
-// Which build this is. Only the same build is sure to repeat a run exactly.
+// Identifies this build. Only the same build is guaranteed to reproduce a run exactly.
 #pragma once
 
 #include <string_view>

@@ -24,7 +24,7 @@ constexpr std::string_view kBuildTools =
 constexpr std::string_view kGeneratedDirectories = "_build build node_modules obj target venv";
 /// Importing a directory loads these without naming them.
 constexpr std::string_view kImplicitModules = "__init__ __main__ index";
-/// Their interpreters may differ between the machines of one campaign.
+/// Programs here are not hashed: system interpreters may differ between the machines of a campaign.
 constexpr std::string_view kSystemDirectories = "/bin /sbin /usr/bin /usr/sbin";
 constexpr std::uintmax_t kScriptBytesMax = 1 << 20;
 constexpr int kListingsMax = 5000;
@@ -82,7 +82,7 @@ class CodeFinder {
   void add_root(const fs::path& path) {
     if (!fs::is_directory(path, error_)) return;
     const fs::path root = fs::canonical(path, error_);
-    if (root.has_relative_path() || roots_.empty()) roots_.insert(root);  // "/" may be a division.
+    if (root.has_relative_path() || roots_.empty()) roots_.insert(root);  // "/" may be an operator.
   }
 
   void add_file(const fs::path& path) {

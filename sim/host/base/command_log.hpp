@@ -25,7 +25,7 @@ struct CommandLog {
 /// Receives what the following functions report. It may be null.
 using CurrentLog = Current<CommandLog*>;
 
-// These two also print to standard error.
+// warn() and report_inconclusive() also print to standard error.
 void warn(const std::string& message);
 void report_inconclusive(const std::string& reason);
 

@@ -1,4 +1,5 @@
-// Which run this thread works on, so that a failed assertion can say how to repeat it.
+// Thread-local context of the current run, so that a failed assertion can print how to reproduce
+// it.
 #pragma once
 
 #include <string>
@@ -22,11 +23,10 @@ class Current {
   }
 };
 
-/// The command that repeats this thread's run; empty if it is in none.
+/// The command that reproduces this thread's current run; empty between runs.
 using CurrentRun = Current<std::string>;
 
-/// The output of this thread's story, so that a failed assertion can print what is still in its
-/// buffer.
+/// The buffered output of this thread's story, which the assertion handler flushes.
 using CurrentStory = Current<Output*>;
 
 }  // namespace snowflk::host

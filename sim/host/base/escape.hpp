@@ -1,7 +1,8 @@
-// Abandons a call that cannot return, without ending the process. No destructors run.
+// Jumps out of a crashed or hung call with siglongjmp, keeping the process alive. No destructors
+// run.
 //
-// Prefer a worker process (sim/base/workers.hpp). This is for callers that need what is in their
-// memory afterwards: the story of a run, its timeline, or the states of the exhaustive search.
+// Prefer a worker process (sim/base/workers.hpp). This is for callers that still need their
+// in-memory results: the story of a run, its timeline, or the states of the exhaustive search.
 #pragma once
 
 #include <csetjmp>

@@ -1,4 +1,4 @@
-// The exit codes of the command. Scripts and schedulers decide by them, so they never change.
+// Process exit codes. Scripts and job schedulers depend on them, so they never change.
 #pragma once
 
 #include <cstdint>
@@ -17,10 +17,10 @@ enum class Exit : std::uint8_t {
   assertion = 7,
   unfinished = 8,
   diverged = 9,
-  found = 42,  // stands for 3 to 7, so that a scheduler needs to know one code only
+  found = 42,  // campaigns use it for 3 to 7 and inconclusive results: do not retry
 };
 
-/// What `snowflk --help` says of a code; empty for a number that is none.
+/// The description in `snowflk --help`; empty for an unassigned code.
 constexpr std::string_view meaning_of(Exit code) {
   switch (code) {
     case Exit::pass: return "pass";
@@ -34,7 +34,8 @@ constexpr std::string_view meaning_of(Exit code) {
     case Exit::unfinished:
       return "no verdict: stopped early, inconclusive, or a warning with --strict";
     case Exit::diverged: return "a replay differs from its recording";
-    case Exit::found: return "a campaign found failures; a retry finds them again";
+    case Exit::found:
+      return "a campaign failed, was inconclusive, or had a warning with --strict; do not retry";
   }
   return {};
 }

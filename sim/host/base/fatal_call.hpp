@@ -1,20 +1,22 @@
-// Lets a run outlive a call in which a user's class crashes, so that its story and report end.
+// Turns a crash in a user's C++ class into a violation, so that the run's story and report can be
+// completed.
 //
-// Such a call may have damaged any memory. So only a process that shows one run does this. A worker
-// that has further seeds to run dies instead.
+// The crash may have corrupted memory, so only a process that displays a single run does this. A
+// worker that has more seeds to run dies instead.
 #pragma once
 
 namespace snowflk::host {
 
 class FatalCall {
  public:
-  /// While the object lives, runs outlive such a call.
+  /// Enables crash recovery for the lifetime of the object.
   FatalCall();
   ~FatalCall();
   FatalCall(const FatalCall&) = delete;
   FatalCall& operator=(const FatalCall&) = delete;
 
-  /// For a signal handler. It returns only if no call can be left. SIGVTALRM means an endless call.
+  /// Jumps out of the guarded call from a signal handler; returns only if there is no such call.
+  /// SIGVTALRM means that the call hangs.
   static void abandon(int signal);
 };
 

@@ -24,8 +24,7 @@ std::expected<std::string, FileProblem> read_to_end(const std::string& path, int
   std::size_t size = 0;
   for (;;) {
     if (size > kFileBytesMax) {
-      return std::unexpected(
-          FileProblem{Exit::usage, path + ": it has more than 4 GiB, or does not end"});
+      return std::unexpected(FileProblem{Exit::usage, path + ": the input is larger than 4 GiB"});
     }
     text.resize(size + kChunkBytes);
     const ssize_t count = ::read(descriptor, text.data() + size, kChunkBytes);
@@ -52,7 +51,8 @@ int write_and_sync(const std::string& path, std::string_view text) {
   return error;
 }
 
-/// The regular file that `path` leads to or would create. Nothing: it must be written in place.
+/// Resolves symbolic links to the regular file that `path` names or would create. Returns nullopt
+/// if it must be written in place, like a pipe or a device.
 std::optional<std::string> replaceable_file(std::filesystem::path path) {
   std::error_code error;
   const auto type = std::filesystem::status(path, error).type();

@@ -30,10 +30,10 @@ std::expected<std::string, FileProblem> read_file(const std::string& path);
 /// pipe or a device is written to. Returns 0, or the errno of the failure.
 int replace_file(const std::string& path, std::string_view text,
                  Backup backup = Backup::unless_reproducible);
-/// The same, but returns a message.
+/// Like replace_file(), but returns an error message.
 std::optional<FileProblem> write_file(const std::string& path, std::string_view text,
                                       Backup backup = Backup::unless_reproducible);
-/// The same, but prints the error and returns false.
+/// Like replace_file(), but prints the error and returns false.
 bool save_file(const std::string& path, std::string_view text,
                Backup backup = Backup::unless_reproducible);
 
@@ -46,7 +46,7 @@ int move_aside(const std::string& path);
 /// A name beside `path` for a file that will be renamed to `path` when it is complete. Each process
 /// gets a different one.
 std::string temporary_name(const std::string& path);
-/// What the names of such files contain.
+/// Every temporary_name() contains this.
 inline constexpr std::string_view kTemporaryInfix = ".tmp-";
 
 /// Writes all of `text`. Returns 0, or the errno of the failure.

@@ -1,4 +1,4 @@
-// Text in the HTML files that commands write.
+// HTML escaping for generated reports.
 #pragma once
 
 #include <string>

@@ -31,7 +31,7 @@ bool& status_is_shown() {
 
 std::string_view program_name() { return the_program_name(); }
 void set_program_name(std::string_view path) {
-  the_program_name() = path.substr(path.rfind('/') + 1);  // All of it if there is no slash.
+  the_program_name() = path.substr(path.rfind('/') + 1);  // npos + 1 is 0.
 }
 
 void Output::write(std::string_view text) {

@@ -1,7 +1,7 @@
 // Standard output and standard error of a command.
 //
-// Output is buffered, and its errors are kept. A reader that closes the pipe (`| head`) is no
-// error: the command then stops printing and ends early.
+// Output is buffered, and write errors are sticky. A closed pipe (`| head`) is not an error: the
+// command stops printing and exits early.
 #pragma once
 
 #include <expected>
@@ -22,7 +22,7 @@ class Output {
   ~Output() { flush(); }
 
   void write(std::string_view text);
-  /// `text` and an end of line.
+  /// Writes `text` and a newline.
   void line(std::string_view text);
   void flush();
 
@@ -42,14 +42,14 @@ class Output {
 
 /// The program as one types it: "snowflk", or the name of a program that replicates a user's type.
 std::string_view program_name();
-/// `path` is how it was started: its last part is the name.
+/// Takes the name from the last component of `path`, which is argv[0].
 void set_program_name(std::string_view path);
 
-/// One line with the program's name and `text`, with control characters escaped.
+/// Formats "PROGRAM: text" as one line, with control characters escaped.
 std::string complaint(std::string_view text);
-/// Prints that line on standard error.
+/// Prints "PROGRAM: text" to standard error.
 void complain(std::string_view text);
-/// Prints what is wrong with the command line or an input, and returns the exit code for that.
+/// Prints an error about the command line or an input file, and returns Exit::usage.
 Exit refuse(std::string_view message);
 
 /// Prints an error, and returns `code`.
@@ -58,7 +58,7 @@ inline Exit report_error(Exit code, std::string_view message) {
   return code;
 }
 
-/// A value, or the exit code for a problem that has been printed.
+/// A value, or the exit code of an error that has already been printed.
 template <class T>
 using OrExit = std::expected<T, Exit>;
 
@@ -70,7 +70,7 @@ std::unexpected<Exit> usage_error(fmt::format_string<Args...> format, Args&&... 
 
 /// Prints a command's whole result, and returns as Output::finish() does.
 Exit print_result(std::string_view text, Exit verdict = Exit::pass);
-/// The same, with a trailing newline.
+/// print_result() with a trailing newline.
 inline Exit print_line(const std::string& text, Exit verdict = Exit::pass) {
   return print_result(text + "\n", verdict);
 }

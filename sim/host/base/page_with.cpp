@@ -48,7 +48,7 @@ std::string page_with(const std::string& run, std::string_view page) {
 }
 
 std::string with_second_run(std::string page, std::string_view other) {
-  // The run stands in `other` where page_with() has put it.
+  // The payload of `other` starts at the offset of the placeholder in the template.
   const std::size_t begin = viewer_page().find(kPlaceOfRun);
   const std::size_t end = other.find('<', begin);
   const std::size_t place = page.find(kPlaceOfSecond);

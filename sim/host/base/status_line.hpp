@@ -1,4 +1,4 @@
-// One line on standard error that shows how far a long command is, if standard error is a terminal.
+// A progress line on standard error, shown only if that is a terminal.
 #pragma once
 
 #include <chrono>
@@ -16,9 +16,9 @@ class StatusLine {
 
   /// Shows what `text` returns, but at most ten times a second, unless it is the `last` one.
   void show(const std::function<std::string()>& text, bool last = false);
-  /// Removes the line, so that others can be printed. The next one may come at once.
+  /// Erases the line before other output, and resets the rate limit.
   void clear();
-  /// Since the command began.
+  /// The time since construction.
   [[nodiscard]] std::chrono::milliseconds elapsed() const;
 
  private:

@@ -44,7 +44,7 @@ std::sig_atomic_t now_ms() {
 void note(int signal) {
   if (stop_state().asked_at == 0) stop_state().asked_at = now_ms();
   if (now_ms() - stop_state().asked_at < kSameRequestMs) return;
-  // The others repeat without anybody asking, and must not cut the saving short.
+  // Other signals, such as SIGXCPU, repeat automatically and must not interrupt a checkpoint.
   if (signal != SIGINT && signal != SIGTERM && signal != SIGQUIT) return;
   std::signal(signal, SIG_DFL);
   std::raise(signal);

@@ -1,14 +1,13 @@
-// Termination signals as a request to stop, which long work checks now and then.
+// Graceful shutdown: termination signals set a flag that long-running work polls.
 #pragma once
 
 namespace snowflk::host {
 
-/// While this object exists, the first signal is only noted. A SIGINT, SIGTERM or SIGQUIT that
-/// comes a second later or more terminates the process at once; one that comes sooner is taken for
-/// the same request.
+/// While this object exists, the first signal only sets the flag. A SIGINT, SIGTERM or SIGQUIT at
+/// least a second later kills the process; an earlier one is treated as a duplicate.
 ///
-/// After a request the handler stays until the process ends, because the second of two signals may
-/// come when the work has already stopped.
+/// After a stop request the handler stays installed, because the duplicate may arrive when the work
+/// has already stopped.
 class StopSignals {
  public:
   StopSignals();
@@ -16,11 +15,11 @@ class StopSignals {
   StopSignals& operator=(const StopSignals&) = delete;
   ~StopSignals();
   [[nodiscard]] static bool asked();
-  /// A command ends within two seconds after the request. So the runs that it needs for its result
-  /// are given up once this is true.
+  /// Whether the grace period after a stop request has expired. Callers then abandon their
+  /// remaining runs, so that the command exits within two seconds.
   [[nodiscard]] static bool time_is_up();
-  /// From now on the time is never up: the user has asked for work that may take longer. A second
-  /// request still terminates the process.
+  /// Makes the grace period unlimited, for output that the user explicitly requested. A second stop
+  /// request still kills the process.
   static void lift_time_limit();
 };
 

@@ -1,4 +1,4 @@
-// The last line of a command, built once for both of its forms: key=value words and a JSON object.
+// Builds a command's summary line in two formats at once: key=value text and a JSON object.
 #pragma once
 
 #include <fmt/format.h>
@@ -16,18 +16,18 @@ class Summary {
   Summary& operator=(const Summary&) = delete;
   ~Summary() = default;
 
-  /// Adds a field to both forms.
+  /// Adds a field to both the text and the JSON.
   Summary& add(std::string_view key, const auto& value) {
     json_.member(key, value);
     return text(key, value);
   }
-  /// The same, but the text omits a zero.
+  /// Like add(), but the text omits a zero.
   Summary& add_count(std::string_view key, u64 count) {
     json_.member(key, count);
     return count == 0 ? *this : text(key, count);
   }
 
-  // These add to one form only.
+  // The following add to the text only, or, through json(), to the JSON only.
   Summary& text(std::string_view key, const auto& value) {
     return words(fmt::format(" {}={}", key, value));
   }
@@ -36,14 +36,14 @@ class Summary {
   Summary& text_once(std::string_view key, u64 count) {
     return count == 0 || text_.contains(fmt::format(" {}=", key)) ? *this : text(key, count);
   }
-  /// Each word of `more` follows a space.
+  /// Appends raw text, which must start with a space unless it is empty.
   Summary& words(std::string_view more) {
     text_ += more;
     return *this;
   }
   trace::JsonWriter& json() { return json_; }
 
-  /// REQUIRES: that form has a field.
+  /// REQUIRES: the requested format has at least one field.
   [[nodiscard]] std::string line(bool as_json) const {
     return as_json ? object_ + '}' : text_.substr(1);
   }

@@ -18,7 +18,7 @@ namespace {
 
 u32 hash_of_file(const std::string& path) {
   std::ifstream file{path, std::ios::binary};
-  if (!file) return std::random_device{}();  // Then no earlier result is taken for this program's.
+  if (!file) return std::random_device{}();  // A random hash matches no saved results.
   std::string piece(64 << 10, '\0');
   u64 hash = 0;
   while (file.read(piece.data(), std::ssize(piece)).gcount() > 0) {
@@ -27,8 +27,8 @@ u32 hash_of_file(const std::string& path) {
   return static_cast<u32>(hash);
 }
 
-/// Covers the command and its code, wherever that is located. It is computed once, so that a search
-/// does not attribute its earlier runs to code that was edited in the meantime.
+/// Hashes the --node command and its source files, regardless of their directory. The result is
+/// cached, so that a search does not attribute its earlier runs to code edited in the meantime.
 std::string command_suffix(const Target& target) {
   thread_local std::map<std::string, std::string> suffixes;
   const std::string& command = target.user_code->command;

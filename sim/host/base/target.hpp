@@ -1,4 +1,5 @@
-// What a command or a library call tests.
+// The system under test: the built-in store, a user's state machine, a user's C++ Raft or store, or
+// an external program (--node).
 #pragma once
 
 #include <functional>
@@ -16,7 +17,7 @@ enum class Needs : u8 { any_raft, our_raft, store };
 
 struct Target;
 
-/// What depends on where the tested code comes from. All else is up to its sim::System.
+/// Naming and help text for each kind of target. Simulation behaviour is in its sim::System.
 struct TargetKind {
   Needs level;
   std::string_view (*name)(const Target&);
@@ -38,9 +39,9 @@ struct Target {
   [[nodiscard]] const AnyType* user_type() const { return service->type(); }
   [[nodiscard]] std::string_view name() const { return kind->name(*this); }
   [[nodiscard]] bool provides(Needs needs) const { return needs <= kind->level; }
-  /// The system of its default mode.
+  /// The sim::System that runs this target in the default mode.
   [[nodiscard]] const sim::System& system() const { return sim::system_of(user_code); }
-  /// An error message, or empty.
+  /// Returns an error message if the target does not support `inspection`, else an empty string.
   [[nodiscard]] std::string unsupported(sim::Inspection inspection) const {
     return system().unsupported_inspection(inspection, user_code);
   }
@@ -54,7 +55,7 @@ struct Target {
 using Action = std::function<Exit(const Target&)>;
 
 /// build_id(), followed by the name and a hash of the user's code, if there is any:
-/// "0.2.0+1a2b3c4d5e6f.MyRaft.9f3c01d2". So results from before an edit do not count after it.
+/// "0.2.0+1a2b3c4d5e6f.MyRaft.9f3c01d2". Editing the code therefore invalidates saved results.
 std::string program_id(const Target& target);
 
 }  // namespace snowflk::host

@@ -1,5 +1,5 @@
-// The handlers allocate memory, which could wait for ever if the user's code was interrupted in the
-// allocator. The program would have ended, or hung, without them too.
+// The signal handlers allocate, so they can deadlock if user code was interrupted inside the
+// allocator. That is accepted: the program has already crashed or hung.
 #include "sim/host/base/user_code.hpp"
 
 #include <pthread.h>
@@ -23,7 +23,7 @@
 namespace snowflk::host {
 namespace {
 
-constexpr int kTicksMax = 10;  // of the timer, within one call
+constexpr int kTicksMax = 10;  // watchdog ticks after which a call counts as hung
 
 /// What the signal handlers read.
 struct WatchedCode {
@@ -43,7 +43,7 @@ std::string_view user_name() {
   return (watched().target != nullptr ? *watched().target : Target{}).name();
 }
 
-/// "add 5"
+/// Formats a state machine command: "add 5".
 std::string phrase(const typed::Call& call) {
   return typed::phrase(*watched().target->user_type(), call);
 }
@@ -55,13 +55,13 @@ void report_user_code(const std::string& message) {
   if (!command.empty()) complain(fmt::format("to repeat it: {}", command));
 }
 
-/// A search has no command that repeats its run, so the message becomes the result of that run.
+/// A run inside a search has no reproduction command, so the message becomes the run's result.
 void report_or_end_search(const std::string& message) {
   if (!watched().for_library && CurrentRun::value().empty()) sim::end_run_of_worker(message);
   report_user_code(message);
 }
 
-/// The function of the user's that runs, if it is no command: "check(), after entry 5". Else empty.
+/// The running user callback other than a command, such as "check(), after entry 5"; or empty.
 std::string running_place() {
   if (const u32 version = watched().running.upgrades_to; version != 0) {
     return fmt::format("upgrade() to version {}", version);
@@ -70,12 +70,11 @@ std::string running_place() {
   return place != nullptr ? place : "";
 }
 
-/// Says at which command the program ends. Then the signal takes its default action.
+/// Reports the command or callback that crashed, then re-raises the signal.
 void on_crash(int signal) {
   FatalCall::abandon(signal);
   if (const typed::Call* const call = watched().running.call) {
-    report_user_code(
-        fmt::format("{} ended the program at the command: {}", user_name(), phrase(*call)));
+    report_user_code(fmt::format("{} crashed in the command: {}", user_name(), phrase(*call)));
     const u64 index = watched().running.index;
     if (index != 0 && !watched().for_library && CurrentRun::value().empty()) {
       complain(
@@ -84,13 +83,13 @@ void on_crash(int signal) {
                       index));
     }
   } else if (const std::string place = running_place(); !place.empty()) {
-    watched().report_callback_crash(fmt::format("{} ended the program in {}", user_name(), place));
+    watched().report_callback_crash(fmt::format("{} crashed in {}", user_name(), place));
   }
   std::signal(signal, SIG_DFL);
   std::raise(signal);
 }
 
-/// The handler has a stack of its own, because an endless recursion leaves none.
+/// Installs the crash handler on an alternate stack, so that it also works after a stack overflow.
 void report_crashes(void (*report_callback_crash)(const std::string&)) {
   watched().report_callback_crash = report_callback_crash;
   static char memory[256 << 10];
@@ -108,7 +107,7 @@ void report_crashes(void (*report_callback_crash)(const std::string&)) {
   }
 }
 
-/// Comes kTicksMax times in the processor time that one call may take.
+/// The watchdog's timer handler. It fires `kTicksMax` times per `time_max` of CPU time.
 void on_tick(int) {
   static u64 number = 0;
   static int ticks = 0;
@@ -124,7 +123,7 @@ void on_tick(int) {
   const std::string time =
       ms % 1000 == 0 && ms > 1000 ? fmt::format("{} seconds", ms / 1000) : fmt::format("{} ms", ms);
   report_or_end_search(call != nullptr
-                           ? fmt::format("{} has been at the command for {} of processor time: {}",
+                           ? fmt::format("{} has spent {} of processor time in the command: {}",
                                          user_name(), time, phrase(*call))
                            : fmt::format("{} has spent {} of processor time in {}", user_name(),
                                          time, running_place()));
@@ -137,7 +136,8 @@ void on_tick(int) {
 UserCode::UserCode(const AnyType& type)
     : service_(typed::make_service(type, &watched().running)),
       target_{.kind = &kUserType, .service = service_.get()} {
-  // The message has entry numbers. As the result of a run, it would make equal failures differ.
+  // Only print the message. It contains log indexes, so as a run's result it would defeat the
+  // grouping of equal failures.
   report_crashes(report_user_code);
 }
 

@@ -34,13 +34,13 @@ class UserCode {
 /// The user's code that is running: "the command: add 5", "check(), after entry 5". Empty: unknown.
 std::string running_callback();
 
-/// From now on, reports a command that has taken 10 seconds of processor time. A simulated run then
-/// ends. No effect in programs without a user's code. A child process needs a call of its own.
+/// Starts a watchdog that reports a user callback after 10 seconds of CPU time and ends the
+/// simulated run. No effect without user code. Must be called again after fork().
 void time_user_code();
 
-/// For a process that runs worlds for a library call, and for its children. They all time the
-/// user's code, and exit with kEndlessStatus if one call takes `time_max`. Their reports are bare
-/// messages on standard error, because there is no command line to repeat.
+/// Starts the watchdog for the testing API, in this process and its future children. They exit with
+/// `kEndlessStatus` if one callback takes `time_max`. Reports go to standard error without a
+/// reproduction command, because there is none.
 void watch_user_code_for_library(std::chrono::milliseconds time_max);
 inline constexpr int kEndlessStatus = 124;
 

@@ -81,7 +81,7 @@ std::optional<WeakPasses> weak_of(const nlohmann::json& object);
 /// Returns false unless write_evidence() could have written `object`.
 bool read_evidence(const nlohmann::json& object, Evidence& evidence);
 
-/// Returns null if `text` is no JSON.
+/// Returns null if `text` is not valid JSON.
 nlohmann::json parse_json_line(std::string_view text);
 
 }  // namespace snowflk::host

@@ -14,7 +14,7 @@
 namespace snowflk::host {
 namespace {
 
-/// Format 1 has no excused and undecided seeds, and no fault coverage.
+/// Format 1 lacks the `excused` and `undecided` counts and fault coverage.
 bool is_old(u32 format) { return format < 2; }
 
 template <class T>

@@ -1,5 +1,5 @@
-// The lines of a campaign's files: which shard it is, how far it has come, what failed. Each line
-// is a JSON object; docs/test/CAMPAIGNS.md describes them.
+// The records in a campaign's files: shard identity, progress and failures. Each is one line of
+// JSON; see docs/test/CAMPAIGNS.md.
 #pragma once
 
 #include <optional>
@@ -14,19 +14,18 @@
 
 namespace snowflk::host {
 
-/// The version of the lines: "snowflk.campaign/2". Format 1 has no excused and undecided seeds and
-/// no fault coverage. Its files can be read and merged, but not resumed.
+/// The format version: "snowflk.campaign/2". Version 1 lacks the `excused` and `undecided` counts
+/// and fault coverage. Its files can be read and merged, but not resumed.
 inline constexpr u32 kCampaignFormat = 2;
 std::string campaign_schema(u32 format);
 
-/// Which shard of which campaign it is. Shards with equal identities have equal lines, except for
-/// the times in them.
+/// Identifies a shard and its campaign. Equal identities produce equal results, apart from timings.
 struct ShardIdentity {
-  std::string campaign;  // its directory's name
+  std::string campaign;  // also the directory name
   std::string build;
   u32 generator = 0;
   std::string scenario;  // the file as it was named, or "swarm"
-  std::string mode;      // of a swarm; else "scenario"
+  std::string mode;      // the swarm mode, or "scenario"
   u64 scenario_hash = 0;
   sim::SeedRange seeds;  // of all shards together
   Shard shard;
@@ -38,19 +37,20 @@ struct ShardIdentity {
 /// The seeds of this shard. REQUIRES: the campaign has no fewer seeds than shards.
 sim::SeedRange seeds_of(const ShardIdentity& identity);
 
-/// How far a shard has come: its first `ran` seeds have been run.
+/// A shard's progress: the totals over its first `ran` seeds.
 struct ShardTotals {
   u64 ran = 0;
   u64 passed = 0;
   u64 failed = 0;
-  u64 twice = 0;  // how many of them were run twice and compared
+  u64 twice = 0;  // seeds run twice to check determinism
   u64 events = 0;
-  u64 wall_ns = 0;  // of all processes that worked on it, one after the other
-  Digest digests;   // the chain of all runs' digests, in the order of seeds
-  // Among those that passed:
+  u64 wall_ns = 0;  // summed over all resumptions
+  Digest digests;   // hash chain of the runs' digests, in seed order
+  // Passing runs that were exempt from the convergence check, and those in which the
+  // linearizability search hit its limit.
   u64 excused = 0;
   u64 undecided = 0;
-  std::vector<u64> ledger = {};  // their counts; empty: no --ledger, or no runs yet
+  std::vector<u64> ledger = {};  // fault coverage counts; empty without --ledger or runs
   Evidence evidence = {};        // empty in the files of releases before 0.4
   static constexpr std::string_view kName = "so_far";
   /// The counts that every format has.
@@ -69,6 +69,7 @@ struct CampaignFailure {
   std::string signature;  // equal for failures of the same kind
   std::string verdict;
   std::string property;
+  /// The error message.
   std::string sentence;
   u64 events = 0;
   u64 virtual_ns = 0;
@@ -81,12 +82,13 @@ struct CampaignFailure {
   friend bool operator==(const CampaignFailure&, const CampaignFailure&) = default;
 };
 
-/// The seeds whose pass proves less than others, in ascending order (docs/test/CAMPAIGNS.md).
+/// Seeds that passed without a convergence check (`excused`) or with an incomplete linearizability
+/// search (`undecided`), in ascending order.
 struct WeakPasses {
   std::vector<u64> excused = {};
   std::vector<u64> undecided = {};
   void append(const WeakPasses& more);
-  /// Keeps the first `count` of each.
+  /// Truncates both lists to `count` seeds.
   void cut(std::size_t count);
   friend bool operator==(const WeakPasses&, const WeakPasses&) = default;
 };
@@ -95,24 +97,24 @@ struct BeginLine {
   ShardIdentity identity;
   u64 begun_s = 0;  // Unix time
 };
-/// The totals so far, and the failure that the line reports, if it reports one.
+/// A checkpoint of the running totals, optionally with a new failure.
 struct ProgressLine {
   std::optional<CampaignFailure> failure = {};
   ShardTotals so_far = {};
   WeakPasses weak = {};  // since the line before
 };
 
-// Each returns one line, without its end. Progress is written in the newest format.
+// Each returns one line without a newline. Progress is written in the newest format.
 std::string begin_line(const ShardIdentity& identity, u64 begun_s);
-/// Equal for all shards of a campaign: the first line of its shard 0, without the time.
+/// A key shared by all shards of a campaign: the header line of shard 0 with a zero timestamp.
 std::string campaign_key(ShardIdentity identity);
 std::string counters_line(const std::vector<std::string>& counters);
 std::string progress_line(const ProgressLine& progress);
 
-// These return nothing if `line` is no such line.
+// The parsers return nullopt for a malformed line.
 std::optional<BeginLine> parse_begin(std::string_view line);
 std::optional<std::vector<std::string>> parse_counters(std::string_view line);
-/// The file of the line began with `identity`.
+/// `identity` comes from the file's header line.
 std::optional<ProgressLine> parse_progress(std::string_view line, const ShardIdentity& identity);
 
 }  // namespace snowflk::host

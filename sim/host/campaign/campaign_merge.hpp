@@ -1,7 +1,7 @@
-// What many shards found, merged: for each kind of failure, a count and a few seeds.
+// Merges shard results into a count and a few sample seeds per kind of failure.
 //
-// Merging is a union. The result is the same whatever the order and the steps, and if a shard is
-// given twice. If a shard is given in two states, the later one counts.
+// Merging is commutative, associative and idempotent, so files can be combined in any order and in
+// stages. Of two checkpoints of the same shard, the later wins.
 #pragma once
 
 #include <expected>
@@ -16,15 +16,15 @@ namespace snowflk::host {
 
 /// How many seeds are kept of each kind of failure.
 inline constexpr std::size_t kSeedsPerKind = 4;
-/// How many builds are kept.
+/// A merged file keeps the results of at most this many builds.
 inline constexpr std::size_t kBuildsMax = 32;
-/// How many excused seeds, and how many undecided ones, are kept of each shard: the first.
+/// The length limit of each seed list in `WeakPasses`, per shard.
 inline constexpr std::size_t kWeakPerShard = 16;
 
 /// Failures of one kind in one shard.
 struct KindCount {
   u64 count = 0;
-  u64 first = 0;  // seed
+  u64 first = 0;  // the lowest failing seed
   u64 last = 0;
 
   static constexpr std::string_view kName = "kind";
@@ -34,7 +34,7 @@ struct KindCount {
 struct ShardSummary {
   BeginLine begin;
   ShardTotals so_far;
-  WeakPasses weak;                         // the first few
+  WeakPasses weak;                         // truncated to `kWeakPerShard`
   std::map<std::string, KindCount> kinds;  // by signature
 };
 
@@ -51,10 +51,10 @@ Kind kind_of(const ShardIdentity& identity, const std::string& signature);
 
 struct KeptFailure {
   BeginLine of;             // the shard that found it
-  CampaignFailure failure;  // its `file` is a path from where the merging command ran
+  CampaignFailure failure;  // its `file` is relative to the working directory of the merge
 };
 
-/// A shard that has results of some of its seeds.
+/// A shard that has run only some of its seeds.
 struct UndoneShard {
   u64 index = 0;
   u64 ran = 0;
@@ -67,10 +67,10 @@ struct CampaignSum {
   u64 shards = 0;          // how many have results
   u64 shards_done = 0;
   std::vector<u64> missing;         // the first few shards without results
-  std::vector<UndoneShard> undone;  // the first few
+  std::vector<UndoneShard> undone;  // the first few incomplete shards
   u64 not_run = 0;                  // seeds, including those of missing shards
-  ShardTotals totals;               // without a meaning for `digests`
-  WeakPasses weak;                  // the first few
+  ShardTotals totals;               // `digests` is unused
+  WeakPasses weak;                  // truncated to `kWeakPerShard`
   std::vector<std::string> never;   // its fault coverage counters that are zero
 };
 
@@ -104,9 +104,9 @@ class Merged {
   [[nodiscard]] std::vector<CampaignSum> campaigns() const;
 
  private:
-  std::map<std::string, ShardSummary> shards_;  // by the shard's first line, without its time
+  std::map<std::string, ShardSummary> shards_;  // by header line without timestamp
   std::map<Kind, std::vector<KeptFailure>> kept_;
-  std::map<std::string, Counters> counters_;  // by the first line of the campaign's first shard
+  std::map<std::string, Counters> counters_;  // by campaign_key()
 };
 
 /// Adds what `path` holds to `merged`: a results file, a merged file, or a directory with results

@@ -97,7 +97,7 @@ bool read_counters_line(const nlohmann::json& object, Merged& merged) {
          merged.add_counters(*of, counters);
 }
 
-/// Adds one line of a merged file. Returns false if it is no such line.
+/// Adds one line of a merged file. Returns false if it is malformed.
 bool read_merged_line(const nlohmann::json& object, Merged& merged) {
   if (!object.is_object()) return false;
   if (object.contains("shard")) {
@@ -125,7 +125,7 @@ std::optional<FileProblem> read_merged(const std::string& path, std::string_view
   if (text.empty()) return line_problem(path, 1, "a merged file without a shard");
   for (u64 number = 2; !text.empty(); ++number) {
     if (read_merged_line(parse_json_line(take_line(text)), merged)) continue;
-    return line_problem(path, number, "this is no line of merged results");
+    return line_problem(path, number, "invalid line in merged results");
   }
   return std::nullopt;
 }
@@ -134,7 +134,7 @@ std::optional<FileProblem> read_shard(const std::string& path, std::string_view 
                                       Merged& merged) {
   auto file = parse_results(path, text);
   if (!file) return file.error();
-  if (!*file) return std::nullopt;  // killed before its first line was whole
+  if (!*file) return std::nullopt;  // killed before its header was complete
   const fs::path directory = fs::path{path}.parent_path();
   if (auto state = read_state(directory.string(), **file)) {
     (*file)->so_far = std::move(state->so_far);
@@ -145,7 +145,7 @@ std::optional<FileProblem> read_shard(const std::string& path, std::string_view 
   shard.weak.cut(kWeakPerShard);
   if (!(*file)->counters.empty() && !merged.add_counters(shard.begin, (*file)->counters)) {
     return line_problem(
-        path, 2, "its ledger has other counters than that of another shard of this campaign");
+        path, 2, "its fault coverage counters differ from those of another shard of this campaign");
   }
   for (const CampaignFailure& failure : (*file)->failures) {
     KindCount& kind = shard.kinds[failure.signature];

@@ -43,7 +43,7 @@ dt { opacity: .7; } dd { margin: 0; }
 <body>
 )";
 
-// A page from a file may not write to the clipboard in every browser. Then the text is selected.
+// Some browsers deny local files access to the clipboard. The button then only selects the text.
 constexpr std::string_view kTail = R"(<script>
 document.addEventListener("click", async (event) => {
   const button = event.target.closest("button[data-copy]");
@@ -101,11 +101,11 @@ std::string heading(const CampaignSum& all) {
     html += fmt::format("<dt>{}</dt><dd>{}</dd>\n", name, value);
   };
   row("seeds", fmt::format("{} run, {} passed, {} failed", total.ran, total.passed, total.failed));
-  row("excused", fmt::format("{} of those that passed: no cluster could have converged there, "
-                             "and a certificate proves it",
+  row("excused", fmt::format("{} of those that passed: exempt from the convergence check, because "
+                             "the faults provably made recovery impossible",
                              total.excused));
-  row("undecided", fmt::format("{} of those that passed: the search of the client history reached "
-                               "its bound, so only the log has judged it",
+  row("undecided", fmt::format("{} of those that passed: the linearizability search hit its limit, "
+                               "so the history was checked only against the log",
                                total.undecided));
   row("run twice", fmt::format("{}, to compare their digests", total.twice));
   row("events", fmt::format("{}", total.events));
@@ -144,7 +144,7 @@ std::string failures(const Merged& merged) {
   return html;
 }
 
-/// The count, and the first of the seeds.
+/// A table cell with a count and the first few seeds.
 std::string weak_cell(const CampaignSum& sum, u64 count, const std::vector<u64>& first) {
   if (sum.identity.format < kCampaignFormat) return "unknown";
   if (count == 0) return "0";
@@ -169,7 +169,7 @@ std::string never_hit(const std::vector<CampaignSum>& campaigns) {
     html += "</ul>\n";
   }
   if (html.empty()) return html;
-  return "<h2>Ledger: faults by phase, and ways of the core's marks</h2>\n" + html;
+  return "<h2>Fault coverage: faults by phase, and coverage point outcomes</h2>\n" + html;
 }
 
 std::string campaign_table(const std::vector<CampaignSum>& campaigns) {

@@ -22,7 +22,7 @@ namespace fs = std::filesystem;
 constexpr const char* kStateName = "state.json";
 constexpr std::string_view kNotOurs = "this file does not hold the results of a campaign";
 
-/// Whether a first line that has no end can be the beginning of a campaign's.
+/// Whether a torn first line could be the start of a campaign header.
 bool may_begin_ours(std::string_view torn) {
   for (u32 format = 1; format <= kCampaignFormat; ++format) {
     const std::string head =
@@ -32,10 +32,9 @@ bool may_begin_ours(std::string_view torn) {
   return false;
 }
 
-/// Whether `seeds` ascend, and all are among the shard's first `now` seeds but not its first
-/// `before`.
+/// Whether `seeds` ascend strictly and lie in [first + before, first + now).
 bool are_new_seeds(const std::vector<u64>& seeds, u64 first, u64 before, u64 now) {
-  u64 least = before;  // the least place that the next seed may have, counted from `first`
+  u64 least = before;  // the next seed's minimum offset from `first`
   for (const u64 seed : seeds) {
     if (seed < first || seed - first < least || seed - first >= now) return false;
     least = seed - first + 1;
@@ -43,13 +42,13 @@ bool are_new_seeds(const std::vector<u64>& seeds, u64 first, u64 before, u64 now
   return true;
 }
 
-/// How the excused and undecided seeds of a line contradict its totals; empty if they do not.
+/// Checks the line's seed lists against its totals. Returns an error message, or empty.
 std::string_view contradiction_of_weak(const ShardTotals& before, const ProgressLine& line,
                                        u64 first) {
   const ShardTotals& now = line.so_far;
   if (now.excused - before.excused != line.weak.excused.size() ||
       now.undecided - before.undecided != line.weak.undecided.size()) {
-    return "excused or undecided seeds that are not named";
+    return "the excused or undecided count does not match its seed list";
   }
   for (const std::vector<u64>* seeds : {&line.weak.excused, &line.weak.undecided}) {
     if (!are_new_seeds(*seeds, first, before.ran, now.ran)) {
@@ -78,23 +77,25 @@ std::string_view contradiction(const ShardTotals& before, const ProgressLine& li
   if (now.ran > size_of(seeds)) return "more seeds than the shard has";
   if (is_less(now, before)) return "its counts are lower than those of the line before it";
   const u64 failed = now.failed - before.failed;
-  if (failed != (line.failure ? 1 : 0)) return "failures without a line of their own";
+  if (failed != (line.failure ? 1 : 0)) {
+    return "the failure count does not match the failure records";
+  }
   if (line.failure && line.failure->seed - seeds.first != now.ran - 1) {
-    return "a failure that is not of the last seed";
+    return "the failure's seed is not the last seed run";
   }
   return contradiction_of_weak(before, line, seeds.first);
 }
 
-/// Adds a line after the first to `file`. Returns what is wrong with it, or nothing.
+/// Adds a non-header line to `file`. Returns an error message, or empty.
 std::string_view add_results_line(ShardFile& file, std::string_view line) {
   const ShardIdentity& identity = file.begin.identity;
   if (file.counters.size() != identity.ledger) {
     file.counters = parse_counters(line).value_or(std::vector<std::string>{});
     return file.counters.size() == identity.ledger ? ""
-                                                   : "this does not say what the ledger counts";
+                                                   : "expected the fault coverage counter names";
   }
   auto progress = parse_progress(line, identity);
-  if (!progress) return "this is no line of a campaign's results";
+  if (!progress) return "invalid line in campaign results";
   const auto why = contradiction(file.so_far, *progress, seeds_of(identity));
   if (!why.empty()) return why;
   if (progress->failure) file.failures.push_back(*std::move(progress->failure));
@@ -123,9 +124,9 @@ std::string difference(const ShardIdentity& has, const ShardIdentity& wanted) {
   if (has.shard != wanted.shard) return differ("shard", print(has.shard), print(wanted.shard));
   if (has.format != wanted.format) return differ("format", has.format, wanted.format);
   if (has.ledger != wanted.ledger) {
-    return has.ledger == 0      ? "holds results without a ledger"
-           : wanted.ledger == 0 ? "holds results with a ledger: add --ledger to resume them"
-                                : "holds a ledger with other counters than this build has";
+    return has.ledger == 0      ? "holds results recorded without --ledger"
+           : wanted.ledger == 0 ? "holds results with fault coverage: add --ledger to resume them"
+                                : "holds fault coverage counters that differ from this build's";
   }
   return "holds results of a campaign with another --name or --twice";
 }
@@ -177,7 +178,8 @@ std::optional<FileProblem> ShardResults::prepare_directory() {
   return std::nullopt;
 }
 
-/// Worker processes do not inherit this kind of lock, so it ends with this process in any case.
+/// Uses an fcntl lock, which workers do not inherit, so it is always released when this process
+/// exits.
 std::optional<FileProblem> ShardResults::take_lock() {
   const std::string path = directory_ + "/lock";
   lock_ = ::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0666);
@@ -212,7 +214,8 @@ std::optional<FileProblem> ShardResults::open(const ShardIdentity& identity,
                        fmt::format("{}: {}", path, difference(before->begin.identity, identity))};
   }
   if (before && !before->counters.empty() && before->counters != counters) {
-    return FileProblem{Exit::usage, path + ": its ledger has other counters than this build has"};
+    return FileProblem{Exit::usage,
+                       path + ": its fault coverage counters differ from this build's"};
   }
   results_ = ::open(path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0666);
   if (results_ < 0) return io_problem(path, errno);

@@ -1,19 +1,17 @@
-// What a shard writes to disk while it runs, and how it resumes after any kind of end.
+// A shard's output directory, from which it can resume after a stop or a crash.
 //
-//   results.ndjson   append-only. First which shard it is, and its coverage counters, if any;
+//   results.ndjson   append-only. The shard's header and its coverage counter names, if any;
 //                    then a line for each failure, and a line with the totals after every
 //                    kCheckpointEvery seeds and at the end. A shard that was killed and resumed
 //                    leaves the same bytes as one that was not, except for times
-//   state.json       how far a shard had come that was asked to stop between two such lines
+//   state.json       progress at a graceful stop between two checkpoints
 //   *.trace          the traces of seeds that failed. A trace is complete before a line names it
-//   lock             held by the process that works here
+//   lock             held by the process that runs the shard
 //
-// The coverage counts are part of the totals, so they always belong to exactly the seeds that
-// a line says have been run.
+// Coverage counts are part of the totals, so they always cover exactly the checkpointed seeds.
 //
-// If the last line has no end, a kill cut it short, and it is removed. That is done only to a file
-// whose first line is a campaign's, as far as it goes. Any other damaged line is refused, and
-// nothing is changed.
+// A last line without a newline is a torn write and is truncated, provided that the file starts
+// like a campaign header. Any other corrupt line is an error, and the file is left unchanged.
 #pragma once
 
 #include <expected>
@@ -29,7 +27,7 @@ namespace snowflk::host {
 inline constexpr u64 kCheckpointEvery = 64;
 inline constexpr const char* kResultsName = "results.ndjson";
 
-/// A results file as it was read.
+/// A parsed results file.
 struct ShardFile {
   BeginLine begin;
   std::vector<std::string> counters = {};  // the names of the fault coverage counters
@@ -38,13 +36,13 @@ struct ShardFile {
   std::vector<CampaignFailure> failures = {};  // in the order of seeds
   u64 whole_bytes = 0;                         // up to the end of the last whole line
 };
-/// Reads `text`, the bytes of `path`. Returns nothing if not even the first line is whole. A line
-/// that is damaged, or contradicts an earlier one, is reported with its number.
+/// Parses `text`, the contents of `path`. Returns nullopt if the header is incomplete. A corrupt or
+/// inconsistent line is reported with its line number.
 std::expected<std::optional<ShardFile>, FileProblem> parse_results(const std::string& path,
                                                                    std::string_view text);
 
-/// Reads how far the shard in `directory` had come when it was asked to stop. `file` is its results
-/// file. Returns nothing if there is no such state, or if the results are newer.
+/// Reads state.json in `directory`. Returns nullopt if it is missing, invalid, or not newer than
+/// the results in `file`.
 std::optional<ProgressLine> read_state(const std::string& directory, const ShardFile& file);
 
 /// The results of the shard that this process runs.
@@ -60,7 +58,7 @@ class ShardResults {
   /// How many traces earlier processes have written, by the signature of their failure.
   [[nodiscard]] const std::map<std::string, u64>& traces() const { return traces_; }
 
-  // Each returns what went wrong. Nothing may be added after that.
+  // The following return an error or nullopt. After an error, nothing more may be added.
 
   /// Creates the directory, or resumes what is there. Rejects the results of another shard or
   /// campaign. REQUIRES: identity.ledger == counters.size().
@@ -70,7 +68,7 @@ class ShardResults {
   /// Records the totals after the next seed, and its failure if it has failed.
   [[nodiscard]] std::optional<FileProblem> add(const ShardTotals& so_far,
                                                const std::optional<CampaignFailure>& failure);
-  /// This process stops here, and the shard is not done.
+  /// Writes state.json when the process stops before the shard is complete.
   [[nodiscard]] std::optional<FileProblem> save_state();
 
  private:

@@ -42,7 +42,7 @@ CampaignFailure report_failure(const Loaded& loaded, Finished& run, ShardTotals 
                           .repro = repeat_command(loaded, run),
                           .file = std::filesystem::path{run.failure_file}.filename()};
   driver.clear_status();
-  totals.ledger.clear();  // It is long, and the results file has it.
+  totals.ledger.clear();  // Too long to print; the results file has it.
   if (driver.options().json) driver.out().line(progress_line({failure, totals}));
   driver.print_text(result_lines(loaded, run, false));
   return failure;

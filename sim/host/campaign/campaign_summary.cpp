@@ -33,7 +33,7 @@ bool is_of_other_build(const ShardIdentity& a, const ShardIdentity& b) {
   return a == other && a.build != b.build;
 }
 
-/// "0, 2, 5 (it is of build 1a2b)"
+/// Lists the missing shards, noting those that exist for another build.
 std::string missing_of(const Merged& merged, const CampaignSum& sum) {
   std::string list;
   for (const u64 index : sum.missing) {
@@ -43,7 +43,7 @@ std::string missing_of(const Merged& merged, const CampaignSum& sum) {
       if (whole.shard.index != index) continue;
       whole.shard.index = 0;
       if (is_of_other_build(sum.identity, whole)) {
-        list += fmt::format(" (it is of build {})", whole.build);
+        list += fmt::format(" (found for build {})", whole.build);
       }
     }
   }

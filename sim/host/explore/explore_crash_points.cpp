@@ -15,7 +15,7 @@ using sim::scenario::CrashPoint;
 using sim::search::CrashCounts;
 using sim::search::CrashLimits;
 
-/// The crash points of one item share the run that leads up to them.
+/// Crash points per work item. They share one execution of the run's prefix.
 constexpr u64 kPointsPerItem = 8;
 
 struct CrashCount {

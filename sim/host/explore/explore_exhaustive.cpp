@@ -49,7 +49,7 @@ std::optional<u64> parse_bytes(std::string_view text) {
   return number << shift;
 }
 
-// ---- A search that is kept ------------------------------------------------------------------
+// ---- Checkpoints ----------------------------------------------------------------------------
 
 std::expected<Search, Exit> begin(const ExhaustiveArguments& arguments,
                                   const SearchArguments& common) {
@@ -82,12 +82,12 @@ bool checkpoint(const SearchProgress& progress, const std::string& path) {
   std::error_code error;
   if (saved && file) std::filesystem::rename(beside, path, error);
   if (saved && file && !error) return true;
-  complain(fmt::format("{}: the search cannot be kept there", path));
+  complain(fmt::format("{}: cannot write the checkpoint", path));
   std::filesystem::remove(beside, error);
   return false;
 }
 
-/// The bytes of the file before its depth. Only files of the same search have them in common.
+/// The checkpoint's bytes before the depth field. They identify the build and the bounds.
 std::vector<std::byte> identity_of(const Bounds& bounds) {
   const auto bytes_of = [&](u64 depth) {
     SearchProgress progress;
@@ -117,7 +117,7 @@ bool may_save(const Bounds& bounds, const std::string& path) {
   return false;
 }
 
-// ---- Output ----- ---------------------------------------------------------------------------
+// ---- Output ---------------------------------------------------------------------------------
 
 class Watch {
  public:
@@ -152,7 +152,7 @@ class Watch {
     const u64 spent = nanoseconds_spent() / 1000;
     return spent == 0 ? 0 : (progress.states() - resumed_) * 1'000'000 / spent;
   }
-  /// Earlier calls have seen `resumed` of the states.
+  /// `resumed` is the number of states loaded from a checkpoint.
   Watch(u64 resumed, Budget budget, const std::string& save)
       : resumed_(resumed), budget_(budget), save_(save) {}
 
@@ -209,10 +209,10 @@ struct Report {
   Replay replay;
   std::string scenario;  // the file; empty: none
   std::string verdict;   // how the scenario ended when it was run here
-  std::string kept;      // the file; empty: none
+  std::string kept;      // the checkpoint file; empty: none
 };
 
-/// Writes the counterexample as a scenario and runs it, on the core that was searched.
+/// Writes the counterexample as a scenario, and runs it to confirm the violation.
 void write_scenario(const Target& target, const Bounds& bounds,
                     const ExhaustiveArguments& arguments, Report& report) {
   if (arguments.scenario == "none") return;
@@ -269,7 +269,7 @@ std::string summary_line(const SearchProgress& progress, const Report& report, c
 
 Exit without_symmetry(const Target& target, ExhaustiveArguments arguments, SearchArguments common,
                       const Bounds& bounds) {
-  SNOWFLK_ASSERT(bounds.symmetry);  // without it, every path exists with the nodes' own names
+  SNOWFLK_ASSERT(bounds.symmetry);  // Without symmetry reduction, every path can be replayed.
   complain(
       "a violation appears only after renaming nodes, so this core does not treat all nodes alike; "
       "the search is repeated with --no-symmetry");

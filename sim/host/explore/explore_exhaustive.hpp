@@ -1,4 +1,4 @@
-// `snowflk sim explore --exhaustive`: every state of a small cluster.
+// `snowflk sim explore --exhaustive`: bounded model checking of a small cluster.
 #pragma once
 
 #include <string>

@@ -12,11 +12,11 @@ using sim::scenario::ForkPoint;
 using sim::search::FeatureCounts;
 using sim::search::ForkLimits;
 
-/// Families in a batch know the features that earlier batches have seen. A larger batch would learn
-/// later; a smaller one could not keep all jobs busy.
+/// Seeds per batch. Coverage feedback is shared only between batches, so a larger batch delays it,
+/// and a smaller one leaves workers idle.
 constexpr u64 kFamiliesPerBatch = 16;
 
-/// An item is a family: the run of one seed, with its forks and theirs.
+/// Each work item is a "family": the run of one seed and all runs forked from it, transitively.
 class ByForks final : public Strategy {
  public:
   explicit ByForks(const ForkLimits& limits)

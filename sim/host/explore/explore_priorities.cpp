@@ -10,7 +10,8 @@
 namespace snowflk::host {
 namespace {
 
-/// Delays of a fast network, of a slow one, and those that only a long silence shows.
+/// The default maximum event delays, from a fast network to a long outage. Seeds cycle through
+/// them.
 constexpr std::array kWindows{milliseconds(20), milliseconds(200), seconds(1), seconds(5)};
 
 class ByPriorities final : public Strategy {
@@ -80,7 +81,7 @@ class ByPriorities final : public Strategy {
             .window = window_.value_or(kWindows[seed % kWindows.size()])};
   }
   [[nodiscard]] u32 lanes() const { return sim::lane_count(std::max(nodes_, 1U)); }
-  /// 1 / (n k^(d-1)). It is printed, and decides nothing.
+  /// The PCT lower bound on hitting a bug of depth d: 1 / (n k^(d-1)). For display only.
   [[nodiscard]] double probability() const {
     double share = 1.0 / lanes();
     for (unsigned change = 1; change < arguments_.depth; ++change) {

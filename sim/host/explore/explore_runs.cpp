@@ -60,8 +60,8 @@ struct FoundRun {
   std::string page;
 };
 
-/// Writes the scenario with this seed and these members, and runs it. Returns nothing, after
-/// printing that, if it passes when it is run by itself.
+/// Writes the scenario with `seed` and the extra JSON `members`, and reruns it. Prints an error and
+/// returns nullopt if the failure does not reproduce.
 std::optional<FoundRun> write_found(const Loaded& loaded, u64 seed, const std::string& members,
                                     std::string_view found_as, const SearchDriver& driver) {
   Json file = Json::parse(sim::scenario::plain_json(loaded.text).value(), nullptr, false);
@@ -92,7 +92,8 @@ std::optional<FoundRun> write_found(const Loaded& loaded, u64 seed, const std::s
     if (!found.file.empty() && write_html_report(*again, seed, page, run)) found.page = page;
     return found;
   }
-  // A copy of a user's Raft has repeated its calls, and may have got other answers.
+  // A user's node is copied by replaying its calls. If it is nondeterministic, that alone may have
+  // caused the failure.
   const auto copied =
       sim::scenario::run(again->scenario, seed, nullptr, {.copies_to_deviate = true}).violation;
   if (copied && copied->kind == sim::ViolationKind::nondeterminism) {
@@ -137,7 +138,7 @@ class Exploration {
     if (!begun) return begun.error();
     if (!search_->saves_back() && !may_save_at(search_->save, identity())) return Exit::usage;
     if (const auto refused = strategy_->prepare(explored_)) return *refused;
-    if (explored_.next > items()) {  // only a damaged file says so
+    if (explored_.next > items()) {  // The checkpoint is corrupt.
       return refuse(fmt::format("{}: $.next: expected a whole number from 0 to {}", search_->resume,
                                 items()));
     }
@@ -277,7 +278,7 @@ class Exploration {
     return true;
   }
 
-  /// An assertion ended one of the runs of `item`. Trying the item again shows which.
+  /// Reruns a crashed item, and returns the scenario members of the run that crashed.
   [[nodiscard]] std::string members_of_last_run(u64 item) const {
     using Text = std::array<char, 65'536>;
     const auto shared = std::static_pointer_cast<Text>(sim::shared_memory(sizeof(Text)));

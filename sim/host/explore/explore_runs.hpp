@@ -1,6 +1,6 @@
-// `sim explore` by trying runs. A strategy says what to try and what to count; the loop is the same
-// for all of them: it tries numbered items in worker processes, within a budget, saves the search
-// so that it can be resumed, and writes what it finds as a scenario file.
+// The main loop of the sampling strategies of `sim explore`. It runs numbered work items in worker
+// processes within a budget, checkpoints the search, and writes a failure as a scenario file. A
+// Strategy defines the items and the statistics.
 #pragma once
 
 #include <functional>
@@ -19,25 +19,25 @@
 
 namespace snowflk::host {
 
-/// What the command line says to every strategy.
+/// Command-line options shared by the sampling strategies.
 struct RunsArguments {
   std::string scenario;     // a file, or "swarm"; empty: short random worlds
-  std::string seed;         // empty: the strategy's own
-  std::string found = ".";  // the directory for what is found
+  std::string seed;         // empty: the default seed
+  std::string found = ".";  // the directory for failing scenarios
   u64 runs_max = 0;         // 0: no limit
   sim::Scope scope{};       // only its time scale
 };
 
-/// Which runs are explored.
+/// The scenario being explored, and the search's position.
 struct Explored {
   Loaded loaded;
   u64 seed = 1;  // the seed, or the first of them
   u64 next = 0;  // the first item that has not been tried
 };
 
-/// How far the search came.
+/// The outcome of a search.
 struct ExploreEnd {
-  u64 cpu_ns = 0;         // of all calls that worked on this search
+  u64 cpu_ns = 0;         // summed over all resumptions
   bool complete = false;  // every item was tried
   bool found = false;     // a run failed
 
@@ -67,7 +67,7 @@ class Strategy {
  public:
   struct Traits {
     std::string_view name;      // of its option, without the dashes
-    std::string_view found_as;  // what the names of its scenario files end in
+    std::string_view found_as;  // the suffix of its scenario file names
     bool endless;
   };
 
@@ -77,9 +77,9 @@ class Strategy {
   virtual ~Strategy() = default;
   [[nodiscard]] const Traits& traits() const { return traits_; }
 
-  /// The members that distinguish this search from another of the same strategy and scenario.
+  /// Saves or loads the parameters that identify this search.
   virtual void identity(SavedFields& members) = 0;
-  /// The members that record its progress.
+  /// Saves or loads the progress counters.
   virtual void progress(SavedFields& members) = 0;
 
   /// Before the first item. Returns an exit code, after printing why, if these runs cannot be
@@ -89,8 +89,8 @@ class Strategy {
   [[nodiscard]] virtual u64 items() const { return 0; }
   /// How many runs an item counts as in --budget-runs.
   [[nodiscard]] virtual u64 runs_per_item() const { return 1; }
-  /// Called before the items from `next` on are tried. Returns the item before which it must be
-  /// called again. All earlier items have been counted by then.
+  /// Starts a batch at item `next`, and returns its exclusive end. count() has seen all earlier
+  /// items.
   virtual u64 begin_batch(const Explored& /*explored*/) { return UINT64_MAX; }
 
   /// Tries an item, in a worker process. What it returns goes to count().
@@ -107,7 +107,7 @@ class Strategy {
   Traits traits_;
 };
 
-/// The exit code for a run that failed so.
+/// Maps a failure to its exit code.
 Exit exit_of(const sim::search::Failure& failure);
 
 /// Explores until a run fails, every item has been tried, the budget is spent or a signal comes.

@@ -86,7 +86,7 @@ std::string dump_json(const Json& value) {
 
 std::string resume_line(const Target& target, std::string_view strategy, const std::string& path) {
   const std::string words = fmt::format("explore --{} --resume {}", strategy, shell_word(path));
-  return "to go on: " + sim_command_line(target, words) + '\n';
+  return "to resume: " + sim_command_line(target, words) + '\n';
 }
 
 void remove_saved_search(const std::string& path) {

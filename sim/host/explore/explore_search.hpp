@@ -1,7 +1,5 @@
-// The file in which `sim explore` saves a search that can be resumed: one JSON object.
-//
-// Reading validates the file: each member is checked against its range, and the first that is wrong
-// is named.
+// The checkpoint file of `sim explore`: one JSON object. Loading range-checks every field and
+// reports the first invalid one.
 #pragma once
 
 #include <concepts>
@@ -17,18 +15,17 @@
 namespace snowflk::host {
 
 struct SearchArguments {
-  std::string budget;  // CPU time of this call, of all cores together; empty: no limit
+  std::string budget;  // CPU time for this invocation, summed over cores; empty: no limit
   std::string save;    // the file that saves the search, or "none"
   std::string resume;  // the file of a search to resume; empty: a new search
   unsigned jobs = 1;
   bool json = false;
 
-  /// The search stays in the file that it was resumed from.
+  /// Whether checkpoints go to the file that the search was resumed from.
   [[nodiscard]] bool saves_back() const { return !resume.empty() && save == resume; }
 };
 
-/// The members of a saved search. A search lists them once, and the list serves writing and
-/// reading.
+/// A two-way serializer: one list of calls both writes and reads the fields of a checkpoint.
 class SavedFields {
  public:
   /// Each member is written into `object`.
@@ -42,12 +39,12 @@ class SavedFields {
   void number(std::string_view key, N& value, u64 low, u64 high) {
     value = static_cast<N>(number_at(key, value, low, high));
   }
-  /// A number of things that were counted.
+  /// A counter.
   void count(std::string_view key, u64& value) { number(key, value, 0, kCountMax); }
   void text(std::string_view key, std::string& value);
   /// A flat list: key, value, key, value ...
   void pairs(std::string_view key, std::map<u64, u64>& value);
-  /// The first member that was wrong, as a message; empty: none was.
+  /// The error message for the first invalid field, or empty.
   [[nodiscard]] const std::string& fault() const { return fault_; }
 
  private:
@@ -64,16 +61,15 @@ class SavedFields {
   std::string fault_;
 };
 
-/// The members that distinguish this search from others, without those that the strategy adds
-/// itself.
+/// The identifying checkpoint fields that all strategies share.
 nlohmann::ordered_json identity_of_search(std::string_view strategy, const Loaded& loaded);
 
-/// Whether the search may be saved at `path`, because nothing is there. Else prints what is there:
-/// the search with this `identity`, or something else.
+/// Returns true if `path` is free. Otherwise prints an error that says whether it holds this
+/// search.
 bool may_save_at(const std::string& path, const nlohmann::ordered_json& identity);
 /// Compact JSON. Unlike trace::JsonWriter, it leaves UTF-8 unescaped.
 std::string dump_json(const nlohmann::ordered_json& value);
-/// The object that this build saved for `strategy`. Prints what is wrong with it.
+/// Loads a checkpoint. Prints an error unless this build wrote it for `strategy`.
 OrExit<nlohmann::ordered_json> load_saved_search(const Target& target, const std::string& path,
                                                  std::string_view strategy);
 /// The line with the command that resumes the search in `path`.

@@ -16,7 +16,7 @@ inline constexpr u64 kPriorityStepsMax = 1'000'000'000;
 struct PriorityArguments {
   unsigned depth = 3;
   u64 steps = 2000;
-  std::string window;  // a duration; empty: another one for each seed
+  std::string window;  // the maximum event delay; empty: varies by seed
 };
 
 /// --priorities: many seeds, each scheduled by random priorities.
@@ -30,7 +30,7 @@ std::unique_ptr<Strategy> explore_by_crash_points(const sim::search::CrashLimits
 
 inline constexpr u32 kForksOfSeedMax = 100'000;
 
-/// --forks: many seeds, each continued in other ways from rare states.
+/// --forks: many seeds, each forked with new random choices at rarely seen states.
 std::unique_ptr<Strategy> explore_by_forks(const sim::search::ForkLimits& limits);
 
 }  // namespace snowflk::host

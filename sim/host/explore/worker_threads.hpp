@@ -1,5 +1,5 @@
-// Threads for sim/search, which has none of its own. A search is done in pieces; an assertion that
-// fails in a piece ends that piece, not the process.
+// A parallel-for for sim/search, which starts no threads itself. A failed assertion aborts only its
+// piece of work, not the process.
 #pragma once
 
 #include "sim/search/exhaustive/search.hpp"

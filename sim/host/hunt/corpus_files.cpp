@@ -38,7 +38,7 @@ std::optional<FileProblem> parse_corpus(const std::string& name, std::string_vie
     const std::string_view line = take_corpus_line(text);
     if (line.empty() || line.starts_with('#') || line == kCorpusHead) continue;
     const auto recipe = sim::hunt::parse_recipe(line);
-    if (!recipe) return line_problem(name, number, "this line names no world; remove it");
+    if (!recipe) return line_problem(name, number, "invalid corpus entry; remove it");
     corpus.push_back(*recipe);
   }
   return std::nullopt;

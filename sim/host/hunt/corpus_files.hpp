@@ -1,5 +1,5 @@
-// A corpus file has a first line that names its format version, and then one recipe a line. A line
-// that begins with # is a comment.
+// Corpus files of the coverage-guided search: a format version line, then one `Recipe` (the
+// parameters of a world) per line. Lines that start with # are comments.
 #pragma once
 
 #include <expected>
@@ -18,14 +18,15 @@ using Corpus = std::vector<sim::hunt::Recipe>;
 std::string_view shipped_corpus();
 
 std::string corpus_text(const Corpus& corpus);
-/// Appends the worlds of `text`. `name` is for the message.
+/// Appends the entries in `text` to `corpus`. `name` is used in error messages.
 std::optional<FileProblem> parse_corpus(const std::string& name, std::string_view text,
                                         Corpus& corpus);
-/// Appends those of all files *.corpus, by their names. Makes the directory if there is none.
+/// Appends the entries of all *.corpus files, in name order. Creates the directory if it is
+/// missing.
 std::optional<FileProblem> read_corpora(const std::string& directory, Corpus& corpus);
 
-/// The file that one hunt adds to a corpus directory. Its name comes from its text, so hunts that
-/// share a directory overwrite nothing.
+/// Writes one hunt's new corpus entries. The file is named by its content hash, so concurrent hunts
+/// can share a directory.
 class CorpusWriter {
  public:
   /// Writes nothing if `directory` is empty. `known`: the worlds with which the hunt begins.

@@ -17,7 +17,7 @@ namespace {
 
 using sim::hunt::FailureGroup;
 
-/// Each is empty unless it was written.
+/// Paths; empty for a file that was not written.
 struct FailureFiles {
   std::string scenario;
   std::string shrunk;
@@ -32,7 +32,7 @@ void shrink_failure(const Target& target, const std::string& stem, u32 jobs, Fai
   const auto failure = sim::search::first_failure(failed->loaded.scenario, failed->seed, effort);
   if (effort.stopped()) return;
   if (failure.none()) {
-    return complain(files.scenario + " passes by itself, so it is not deterministic");
+    return complain(files.scenario + " passes when rerun, so it is not deterministic");
   }
   ShrunkFile file{stem + ".min.json", failure, *failed};
   const auto minimal = shrink_into(file, *failed, failure, kShrinkRuns, effort);
@@ -66,7 +66,7 @@ FailureFiles save_failure_group(const Target& target, const sim::hunt::Subject& 
   print_line(fmt::format("to repeat it: {}{}",
                          sim_command_line(target, "run " + shell_word(files.scenario)),
                          exit_of_violation(group.violation) == Exit::nondeterminism ? twice : ""));
-  // Each try would wait for the program, or would fail only by chance.
+  // Do not shrink hangs (every attempt would time out) or nondeterminism (attempts are unreliable).
   const bool resists = group.violation.rule == sim::kHangs ||
                        group.violation.rule.contains("of processor time") ||
                        group.violation.kind == sim::ViolationKind::nondeterminism;
@@ -74,7 +74,7 @@ FailureFiles save_failure_group(const Target& target, const sim::hunt::Subject& 
     shrink_failure(target, driver.failure_path(stem), driver.options().jobs, files);
   }
   if (!files.shrunk.empty()) {
-    print_line("the smallest scenario that fails alike: " + files.shrunk);
+    print_line("the smallest scenario with the same failure: " + files.shrunk);
     print_line("to read its story: " + sim_command_line(target, "run " + shell_word(files.shrunk)));
   }
   if (!files.page.empty()) print_line("to look at it: open " + shell_word(files.page));
@@ -131,8 +131,9 @@ Exit report_hunt(const Target& target, const sim::hunt::Subject& subject, Search
   line.text("states", tally.all_states()).text("kept", tally.kept.size());
   const Exit exit = driver.finish(line.words(scope_summary(subject.scope)), false);
   if (driver.interrupted()) {
-    complain(failed == 0 ? "a signal has stopped the hunt"
-                         : "a signal has stopped the hunt; sim shrink makes its failures small");
+    complain(failed == 0
+                 ? "a signal has stopped the hunt"
+                 : "a signal has stopped the hunt; use sim shrink to minimize its failures");
   }
   return exit;
 }

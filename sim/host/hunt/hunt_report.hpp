@@ -1,4 +1,4 @@
-// What a hunt leaves and prints: the files of its failures, and its summary.
+// Writes a hunt's failure files and prints its summary.
 #pragma once
 
 #include <string>

@@ -48,7 +48,7 @@ void announce_failure(const sim::hunt::Subject& subject, const sim::hunt::Failur
         driver.save_failure(stem_of(group) + ".json", scenario_text(subject, group.first));
     if (!saved) complain(saved.error().message);
   }
-  complain(fmt::format("run {} breaks {}; its line for a corpus is: {}", group.run,
+  complain(fmt::format("run {} breaks {}; its corpus entry is: {}", group.run,
                        group.violation.property, print(group.first)));
 }
 
@@ -97,7 +97,7 @@ Exit distil_into(const std::string& file, const sim::hunt::Subject& subject, con
   Corpus replaced;
   if (std::error_code error; std::filesystem::is_regular_file(file, error) &&
                              parse_corpus(file, read_file(file).value_or("unreadable"), replaced)) {
-    return refuse(fmt::format("--distil: {} is no corpus, so it is not overwritten", file));
+    return refuse(fmt::format("--distil: {} is not a corpus, so it is not overwritten", file));
   }
   SearchDriver driver{kDistilPolicy, {.jobs = jobs}};
   const auto status = [&] {

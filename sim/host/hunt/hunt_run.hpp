@@ -1,4 +1,4 @@
-// Runs a hunt, or distils a corpus, on the search driver.
+// Runs a hunt (coverage-guided search) or a corpus minimization on the search driver.
 #pragma once
 
 #include "sim/host/hunt/corpus_files.hpp"
@@ -12,11 +12,10 @@ namespace snowflk::host {
 sim::hunt::Tally run_hunt(SearchDriver& driver, const sim::hunt::Subject& subject,
                           sim::hunt::HuntOptions options, CorpusWriter& corpus);
 
-/// The name of a failure's files, without an extension. Another failure in the same world has
-/// another.
+/// The base name of a failure's files, from a hash of its world and its message.
 std::string stem_of(const sim::hunt::FailureGroup& group);
 
-/// Writes the best of `worlds` to `file`, and prints a summary.
+/// Minimizes the corpus `worlds` by coverage, writes the result to `file`, and prints a summary.
 Exit distil_into(const std::string& file, const sim::hunt::Subject& subject, const Corpus& worlds,
                  u32 jobs);
 

@@ -31,7 +31,7 @@ constexpr std::size_t kShownBytes = 100;
           fmt::format(R"(writes two different values for the key "{}" in `{}`)", token, shown)};
   }
   throw WrongLine{fmt::format(
-      "prints `{}`, which is no JSON object (other text belongs on standard error)", shown)};
+      "prints `{}`, which is not a JSON object (other text belongs on standard error)", shown)};
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-// Validates a line that a program has written. Each function throws WrongLine if it finds a fault.
+// Validates the JSON output of a --node program. All functions throw `WrongLine` on invalid input.
 #pragma once
 
 #include <initializer_list>
@@ -15,17 +15,17 @@ namespace snowflk::host::program {
 
 using Json = nlohmann::json;
 
-/// Its text follows "the program".
+/// A protocol error. The message completes a sentence that starts with "the program".
 struct WrongLine : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
 inline constexpr const char* kOneLineEach = " (each input gets one line, and stop gets none)";
 
-/// `name` is what the program's author calls the value.
+/// Throws an error that says that `value`, described as `name`, must be `wanted`.
 [[noreturn]] void refuse_value(const Json& value, std::string_view name, std::string_view wanted);
 
-/// Print its values with sim::dump_exact_json().
+/// Parses one JSON object. Use sim::dump_exact_json() to print its values without loss.
 Json object_in(std::string_view line);
 void allow_keys(const Json& object, std::initializer_list<std::string_view> keys);
 const Json& member_of(const Json& object, std::string_view key);
@@ -38,7 +38,7 @@ std::chrono::nanoseconds span_in(const Json& value, std::string_view name);
 /// as the comma-separated list `arguments` names.
 bool is_call(const Json& call, std::string_view name, std::string_view arguments);
 const std::string& text_in(const Json& value, std::string_view name);
-/// Null counts as an empty list, because Go writes one so.
+/// Accepts null as an empty list, because Go encodes a nil slice that way.
 const Json& list_in(const Json& value, std::string_view name);
 const Json& list_in(Json&& value, std::string_view name) = delete;
 

@@ -26,7 +26,8 @@ namespace {
 constexpr int kSignalled = 128;
 constexpr int kNotExecutable = 126;
 constexpr int kNotFound = 127;
-/// The wait counts slices, so a pause of this process costs only one of them.
+/// One poll uses up at most this much of the timeout, so that suspending this process does not make
+/// the child look hung.
 constexpr int kSliceMs = 100;
 
 int code_of(int status) {
@@ -71,7 +72,7 @@ int code_of(int status) {
   ::_exit(code_of(status));
 }
 
-/// Returns how many bytes have come, or 0 at the end of the file, or -1.
+/// Appends to `text`, and returns the result of read(2).
 ssize_t read_into(int file, std::string& text) {
   std::array<char, 64 << 10> buffer;  // NOLINT(cppcoreguidelines-pro-type-member-init)
   const ssize_t got = ::read(file, buffer.data(), buffer.size());
@@ -165,8 +166,8 @@ std::string LineProcess::describe_exit() {
   if (code == kNotFound) return "was not found (exit code 127)";
   if (code == kNotExecutable) return "cannot be executed (exit code 126)";
   const char* const signal = code > kSignalled ? ::sigabbrev_np(code - kSignalled) : nullptr;
-  if (signal != nullptr) return fmt::format("was ended by SIG{}", signal);
-  return fmt::format("has ended with exit code {}", code);
+  if (signal != nullptr) return fmt::format("was killed by SIG{}", signal);
+  return fmt::format("exited with code {}", code);
 }
 
 std::string_view LineProcess::exchange(Duration timeout) {
@@ -177,7 +178,7 @@ std::string_view LineProcess::exchange(Duration timeout) {
   Clock::time_point looked = Clock::now();
   for (Duration left = timeout; left > Duration{0};) {
     send_input();
-    // poll(2) looks in this order, so it sees all that was printed before the answer.
+    // poll(2) checks in array order, so it sees all stderr output that preceded the reply.
     pollfd files[]{{from_, POLLIN, 0}, {errors_, POLLIN, 0}, {to_, POLLOUT, 0}};
     ::poll(files, input_.empty() ? 2 : 3, kSliceMs);
     if (files[1].revents != 0) take_printed();
@@ -197,7 +198,7 @@ std::string_view LineProcess::exchange(Duration timeout) {
                            milliseconds(kSliceMs));
   }
   sim::Violation hang =
-      sim::fatal(fmt::format("writes no whole line for {} (it hangs, or does not flush its "
+      sim::fatal(fmt::format("writes no complete line for {} (it hangs, or does not flush its "
                              "output, or needs a longer --node-timeout)",
                              print(timeout)));
   hang.rule = sim::kHangs;

@@ -13,7 +13,7 @@
 namespace snowflk::host::program {
 
 inline constexpr std::size_t kLineBytesMax = 16 << 20;
-/// So many of the last bytes that it has printed on standard error are kept for one answer.
+/// How much of the tail of the child's standard error is kept per exchange.
 inline constexpr std::size_t kPrintedBytesMax = 8 << 10;
 
 class LineProcess {
@@ -24,17 +24,16 @@ class LineProcess {
   LineProcess(const LineProcess&) = delete;
   LineProcess& operator=(const LineProcess&) = delete;
 
-  /// False after end(), and in a fork of the process that has started it.
+  /// False once the child was killed, and in a fork of its parent.
   [[nodiscard]] bool is_usable() const;
   /// The next exchange() sends this.
   std::string& input() { return input_; }
-  /// Returns all that it has written when a line is complete, without the last line break. The
-  /// result is valid until the next call. After an error it kills the process and throws
-  /// NodeFailure.
+  /// Sends the input, waits for a newline, and returns all output without the final newline. The
+  /// result is valid until the next call. On error, kills the child and throws NodeFailure.
   std::string_view exchange(Duration timeout);
-  /// What it has printed on standard error during the last exchange().
+  /// The child's standard error during the last exchange().
   [[nodiscard]] const std::string& printed() const { return printed_; }
-  /// Kills it, and all that it has started. Returns its exit code, or 128 plus a signal.
+  /// Kills the child's process group. Returns the exit code, or 128 plus the signal number.
   int end();
 
  private:

@@ -14,7 +14,7 @@ namespace {
 
 constexpr u64 kProtocolVersion = 1;
 
-/// The order of its lists does not matter, because the program may have taken them from sets.
+/// Sorts the greeting's lists, because the program may have built them from unordered sets.
 std::string canonical_greeting(Json greeting) {
   for (Json& value : greeting) {
     if (!value.is_array()) continue;
@@ -44,7 +44,7 @@ std::shared_ptr<NodeProcess> NodeProgram::process() {
   return started;
 }
 
-// The version and the kind come first, because others may have other keys.
+// Checks the version and the kind first, because they determine which keys are valid.
 void NodeProgram::take_greeting(const Json& greeting) {
   if (!greeting_.empty()) {
     if (canonical_greeting(greeting) == greeting_) return;
@@ -58,8 +58,9 @@ void NodeProgram::take_greeting(const Json& greeting) {
   } else if (kind == "raft") {
     allow_keys(greeting, {"protocol", "kind", "messages", "survives"});
     const Json fault_model = greeting.value("survives", Json{});
-    if (!fault_model.is_null() && fault_model != Json::object())
+    if (!fault_model.is_null() && fault_model != Json::object()) {
       survives_ = survives_in(fault_model);
+    }
   } else {
     refuse_value(kind, "\"kind\"", R"("raft" or "store")");
   }
@@ -67,7 +68,7 @@ void NodeProgram::take_greeting(const Json& greeting) {
   for (const Json& name : list_in(member_of(greeting, "messages"), "\"messages\"")) {
     names.push_back(text_in(name, "the name of a message"));
   }
-  std::ranges::sort(names);  // The program may have taken them from a set.
+  std::ranges::sort(names);  // The program's order may vary.
   messages_ = std::move(names);
   greeting_ = canonical_greeting(greeting);
 }
@@ -83,7 +84,7 @@ void NodeProgram::exchange(LineProcess& process,
     const std::string text = sim::printable(text_in(*error, "\"error\""), kErrorBytesMax);
     throw sim::NodeFailure{sim::fatal("fails with `" + text + '`'), process.printed()};
   } catch (const WrongLine& wrong) {
-    process.end();  // Its next line may not belong to the next input.
+    process.end();  // Requests and replies may be out of step now.
     throw sim::NodeFailure{sim::against_interface(wrong.what()), process.printed()};
   }
 }

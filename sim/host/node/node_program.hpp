@@ -25,7 +25,7 @@ class NodeProgram {
  public:
   explicit NodeProgram(ProgramOptions options) : options_(std::move(options)) {}
 
-  /// The process for a node that starts. It has greeted.
+  /// Returns the process for a starting node. Spawns it and reads its greeting if necessary.
   std::shared_ptr<NodeProcess> process();
   /// Nodes that start from now on get a new process.
   void renew() { shared_.reset(); }
@@ -33,9 +33,9 @@ class NodeProgram {
   void isolate_starts(u32 count) { isolated_starts_ = count; }
   /// Sends the input of `process`, and gives the answer to `take`, which may throw WrongLine.
   void exchange(LineProcess& process, const std::function<void(const Json&)>& take) const;
-  /// The names in the greeting. REQUIRES: process() has returned.
+  /// The message types declared in the greeting. REQUIRES: process() has returned.
   [[nodiscard]] const std::vector<std::string>& messages() const { return messages_; }
-  /// Likewise. Null: its nodes are those of a Raft.
+  /// The store declared in the greeting; null if the program is a Raft implementation.
   [[nodiscard]] const AnyStore* store() const { return store_ ? &*store_ : nullptr; }
   /// The fault model of a Raft; null if it declares none.
   [[nodiscard]] const stores::Survives* survives() const {
@@ -54,7 +54,7 @@ class NodeProgram {
   u32 isolated_starts_ = 0;
 };
 
-/// The one that `--node` has named.
+/// The process-wide instance for the `--node` command.
 std::optional<NodeProgram>& the_program();
 
 /// One node in a process, from its start to its crash.
@@ -65,11 +65,13 @@ class ProgramNode {
   ProgramNode(const ProgramNode&) = delete;
   ProgramNode& operator=(const ProgramNode&) = delete;
 
-  /// Whether its process has ended for another node, or belongs to the parent of this process.
+  /// Whether the process is unusable: it died while serving another node, or was inherited by
+  /// fork().
   [[nodiscard]] bool is_lost() const { return !process_->lines.is_usable(); }
-  /// `members`: those of the input besides "step" and "node", as JSON. REQUIRES: it is not lost.
+  /// Sends one input and passes the reply to `take`. `members` are its JSON fields other than
+  /// "step" and "node". REQUIRES: !is_lost().
   void ask(std::string_view members, const std::function<void(const Json&)>& take);
-  /// What it has printed on standard error in the last call.
+  /// The program's standard error during the last call.
   [[nodiscard]] const std::string& printed() const { return process_->lines.printed(); }
 
  private:

@@ -1,4 +1,4 @@
-// Turns each call of a server into an input line, and the answer into calls of its host.
+// Encodes each AnyServer callback as a JSON line, and turns the reply into protocol::Host calls.
 #include "sim/host/node/raft_program.hpp"
 
 #include <charconv>
@@ -18,7 +18,7 @@ using protocol::Entry;
 using protocol::Host;
 using Microseconds = std::chrono::microseconds;
 
-// A command is the text "key=value", with %20 for a byte that is no letter, digit, dot or dash.
+// Commands are sent as "key=value", percent-encoded except for letters, digits, dots and dashes.
 std::string escaped(std::string_view bytes) {
   std::string text;
   for (const char c : bytes) {

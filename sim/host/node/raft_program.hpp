@@ -1,4 +1,4 @@
-// A server of a user's Raft that runs in the program of `--node`.
+// Adapts a Raft implementation in an external program (`--node`) to AnyServer.
 #pragma once
 
 #include "snowflk/protocol.hpp"

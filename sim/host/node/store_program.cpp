@@ -1,4 +1,4 @@
-// Turns each call of a node into an input line, and the answer into calls of its host.
+// Encodes each AnyStoreNode callback as a JSON line, and turns the reply into stores::Host calls.
 #include "sim/host/node/store_program.hpp"
 
 #include <functional>
@@ -61,7 +61,7 @@ void perform_for_store(const Json& call, stores::Host& host) {
                "reached, show or recovering");
 }
 
-/// The shrinker may have cut a word within a character.
+/// Tolerates invalid UTF-8, because the shrinker may truncate a string in mid-character.
 std::string json_string(std::string_view text) {
   return Json(text).dump(-1, ' ', false, Json::error_handler_t::replace);
 }

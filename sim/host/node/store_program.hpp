@@ -1,4 +1,4 @@
-// The nodes of a user's store that run in the program of `--node`.
+// Adapts a store in an external program (`--node`) to AnyStore.
 #pragma once
 
 #include "sim/host/node/json_line.hpp"

@@ -18,7 +18,7 @@ namespace snowflk::host {
 namespace program {
 namespace {
 
-/// Lists and objects come last, because a long text is cut.
+/// Formats a message body for display. Scalars come first, because long text is truncated.
 std::string fields_of(std::string_view /*name*/, std::string_view bytes) {
   const Json body = sim::parse_exact_json(bytes).value_or(Json{});
   if (!body.is_object()) return std::string{bytes};
@@ -43,7 +43,7 @@ void isolate_nodes(bool enabled) {
 
 OrExit<AnyProtocol> open_program(const ProgramOptions& options) {
   NodeProgram& program = the_program().emplace(options);
-  std::at_quick_exit(renew_process);  // A worker waits for its program, which leaves no zombie.
+  std::at_quick_exit(renew_process);  // Reaps the program when a worker exits.
   try {
     program.process();
   } catch (const sim::NodeFailure& failure) {

@@ -13,7 +13,7 @@
 namespace snowflk::host {
 namespace {
 
-/// Whether the scenario depends on keys and values in a way that its parser does not see.
+/// Whether the scenario needs the key-value store although it parses for any state machine.
 bool needs_keys(const sim::scenario::Scenario& scenario) {
   using sim::scenario::Subject;
   const auto of_values = [](const sim::scenario::Claim& expectation) {

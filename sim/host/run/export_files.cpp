@@ -11,7 +11,7 @@
 namespace snowflk::host {
 namespace {
 
-/// "n2"; "world" for what happens to no node.
+/// "n2", or "world" for an event that belongs to no node.
 std::string actor_name(NodeId node) {
   return node.nobody() ? "world" : fmt::format("n{}", node.value);
 }
@@ -79,8 +79,8 @@ class ChromeFile final : public RunFile {
   std::vector<Place> places_;  // by event
 };
 
-/// Two lines an event, with vector clocks. Of an uploaded file, ShiViz takes the first line for the
-/// expression that matches an event, and the second for what separates several runs.
+/// Two lines per event, with vector clocks. ShiViz reads the file's first line as the event regex
+/// and the second as the run delimiter.
 class ShivizFile final : public RunFile {
  public:
   using RunFile::RunFile;
@@ -117,7 +117,7 @@ class ShivizFile final : public RunFile {
   std::vector<Clock> at_event_;
 };
 
-/// Messages between nodes, and notes for what else happens. GitHub draws it in an issue.
+/// A sequence diagram with arrows for messages and notes for other events. GitHub can render it.
 class MermaidFile final : public RunFile {
  public:
   using RunFile::RunFile;

@@ -11,7 +11,7 @@
 namespace snowflk::host {
 namespace {
 
-/// The ending in the last line of `text`, if it has one.
+/// Parses the trace footer in the last line of `text`, if there is one.
 std::optional<sim::trace_file::Ending> ending_in(std::string_view text) {
   while (text.ends_with('\n')) text.remove_suffix(1);
   return sim::trace_file::parse_ending(text.substr(text.rfind('\n') + 1));
@@ -27,7 +27,7 @@ OrExit<Loaded> load_recorded(const Target& target, const std::string& file,
   }
   auto loaded = load_text(target, identity.scenario, identity.scenario_text);
   if (!loaded) return loaded;
-  // A scenario without a version means the newest one of the build that recorded it.
+  // A scenario without a generator version used the newest version of the recording build.
   loaded->scenario.generator = identity.generator;
   if (loaded->scenario.swarm && !sim::draws(identity.generator, loaded->scenario.mode)) {
     return usage_error("{}: generator {} has no mode \"{}\"", file, identity.generator,

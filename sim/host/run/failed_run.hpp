@@ -1,4 +1,4 @@
-// The run that a file names: the file is a trace, a chain file, or a scenario with a seed.
+// Loads the scenario and seed of a run from a trace, a digest chain file or a scenario file.
 #pragma once
 
 #include <optional>
@@ -20,8 +20,8 @@ struct FailedRun {
   }
 };
 
-/// Loads the run that `file` names, or prints what is wrong. `seed` is what the command line says
-/// for a scenario; if it is empty, the scenario's own seed is taken.
+/// Loads the run in `file`, or prints an error. `seed` is the value of --seed, which only a
+/// scenario accepts; if empty, the scenario's own seed is used.
 OrExit<FailedRun> load_failed_run(const Target& target, const std::string& file,
                                   const std::string& seed);
 /// Loads the scenario in the first line of a trace or a chain file, or prints why this build cannot

@@ -32,7 +32,7 @@ std::string file_name_of(const Loaded& loaded, u64 seed) {
 
 namespace {
 
-/// Ends a run after so many events.
+/// Stops a run after a given number of events.
 class EndsAfter final : public sim::scenario::Watcher {
  public:
   explicit EndsAfter(u64 events) : left_(events) {}
@@ -47,7 +47,7 @@ class EndsAfter final : public sim::scenario::Watcher {
 u64 events_in(const std::string& trace) {
   std::ifstream file{trace, std::ios::binary};
   const auto lines = std::count(std::istreambuf_iterator<char>{file}, {}, '\n');
-  return lines > 1 ? static_cast<u64>(lines) - 1 : 1;  // The first line is no event.
+  return lines > 1 ? static_cast<u64>(lines) - 1 : 1;  // Excludes the header line.
 }
 
 /// Runs `seed` in a worker, into the file that `open` creates there. The text of a finished result
@@ -64,7 +64,8 @@ std::optional<sim::SeedResult> rerun_into(const Loaded& loaded, u64 seed,
   return sim::run_isolated(work, [] { return !StopSignals::time_is_up(); });
 }
 
-/// Gives a file its name if it is `whole`, and else removes it. Returns whether it is there.
+/// Renames a complete temporary file to `path`, or removes an incomplete one. Returns true if
+/// renamed.
 bool publish(const std::string& temporary, const std::string& path, bool whole) {
   std::error_code error{whole ? move_aside(path) : 0, std::generic_category()};
   if (whole && !error) std::filesystem::rename(temporary, path, error);
@@ -78,10 +79,10 @@ bool publish(const std::string& temporary, const std::string& path, bool whole) 
 
 bool write_html_report(const Loaded& loaded, u64 seed, const std::string& path,
                        const Finished& run) {
-  // A run that an assertion ends is shown up to there.
+  // Stop just before the event that crashes.
   std::optional<EndsAfter> end;
   if (!run.crash.empty()) end.emplace(events_in(run.failure_file));
-  // So is one that a watcher has checked.
+  // The rerun lacks the user's property, so stop at the event where it failed.
   if (!end && !loaded.scenario.checked) end.emplace(run.result.events);
   const auto open = [&] { return page_file(path, &run); };
   const auto done = rerun_into(loaded, seed, open, end ? &*end : nullptr);
@@ -97,7 +98,7 @@ bool write_failure_trace(const Loaded& loaded, const std::string& path, Finished
   const bool finished = done && done->status == sim::RunStatus::finished;
   const auto again =
       finished && !done->text.empty() ? std::optional{unpack<Finished>(done->text)} : std::nullopt;
-  // This run has outlived the crash of a user's Raft, so it knows more.
+  // The rerun recovered from the crash in user code, so its result has more detail.
   if (crashed && again && exit_of(*again) == Exit::assertion) {
     run.result = again->result;
     run.crash.clear();

@@ -1,4 +1,4 @@
-// What a run that failed leaves behind: its trace, as a file that `sim replay` reads.
+// Writes the trace and the HTML report of a failed run.
 #pragma once
 
 #include <filesystem>
@@ -8,21 +8,19 @@
 
 namespace snowflk::host {
 
-/// How the names of a run's files begin: "snowflk-fig8-seed1". If the scenario's file has such a
-/// name with this seed already, that name is kept.
+/// The base name of a run's files: "snowflk-fig8-seed1". A scenario file that is already named this
+/// way keeps its base name.
 std::string file_name_of(const Loaded& loaded, u64 seed);
 
-/// Runs the seed of `run`, which failed, once more in a process of its own and writes its trace to
-/// `path`, which appears there whole. A run that ends in an assertion leaves every event before it.
+/// Reruns the failed `run` in a child process, and atomically writes its trace to `path` and an
+/// HTML report beside it. After an assertion failure, the trace has all preceding events.
 ///
-/// Writes an HTML report of the run beside it (write_html_report).
-///
-/// Sets the names of both in `run`, and the digest of this second run if it differs. Returns false
-/// if there is no file: it could not be written, which is printed, only one of the two runs ended
-/// in an assertion, or a signal left no time.
+/// Stores both paths in `run`, and records nondeterminism if the rerun's digest differs. Returns
+/// false if no trace was written: after an I/O error (which is printed), if only one of the two
+/// runs crashed, or if the shutdown grace period expired.
 bool write_failure_trace(const Loaded& loaded, const std::string& path, Finished& run);
-/// Runs `seed` in a process of its own and writes an HTML report of it to `path`, which appears
-/// there whole. `run`: how the run ended. Returns false if there is no report; why is printed.
+/// Reruns `seed` in a child process, and atomically writes its HTML report to `path`. `run`
+/// supplies the verdict. Returns false if no report was written.
 bool write_html_report(const Loaded& loaded, u64 seed, const std::string& path,
                        const Finished& run);
 /// Creates `directory` if needed, and returns the path of `name` in it.

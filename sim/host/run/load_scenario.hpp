@@ -1,4 +1,4 @@
-// Scenarios and seeds, as the command line names them.
+// Parses seed arguments and loads scenario files.
 #pragma once
 
 #include <expected>

@@ -1,4 +1,4 @@
-// A run as one HTML file: the page of tools/viewer with the run's columns in it.
+// Writes a run as a self-contained HTML report: the tools/viewer template plus the run's data.
 #include <optional>
 
 #include "core/trace/json.hpp"

@@ -18,8 +18,7 @@ namespace {
 
 constexpr std::size_t kDrainBytes = 256UL << 10;
 
-/// The lines of `write_event` between a line that says which run it is and one that says how it
-/// ended.
+/// A file with a header line that identifies the run and a footer line with its verdict.
 class FramedFile : public RunFile {
  public:
   FramedFile(const std::string& path, std::string_view schema) : RunFile(path), schema_(schema) {}
@@ -54,7 +53,7 @@ class ChainFile final : public FramedFile {
  public:
   ChainFile(const std::string& path, std::optional<sim::chain::Window> window)
       : FramedFile(path, sim::chain::kSchema), writer_(buffer(), window) {}
-  /// Each line is in the file at once: a run that ends in an assertion leaves those before it.
+  /// Flushes after every event, so that an assertion failure loses no lines.
   void event(const sim::World& world, const sim::StepRecord& record) override {
     if (failed()) return;
     writer_.event(world, record);
@@ -87,7 +86,7 @@ class HistoryFile final : public RunFile {
  public:
   explicit HistoryFile(const std::string& path) : RunFile(path, Writing::atomic) {}
   void ended(const sim::World& world) override {
-    // NDJSON is the one format that has a word for every command.
+    // Only the NDJSON format can express every command.
     buffer() += *sim::write_history(world.history(), sim::HistoryForm::ndjson);
   }
 };

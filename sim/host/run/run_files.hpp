@@ -1,5 +1,5 @@
-// Files that a run writes while it executes: a trace, a chain file, the actions of Raft's
-// specification, the clients' history. One run can write any number of them.
+// Output files written during a run: trace, digest chain, TLA+ actions, client history, HTML report
+// and exports. One run can write any number of them.
 #pragma once
 
 #include <memory>
@@ -59,22 +59,22 @@ std::unique_ptr<RunFile> chain_file(const std::string& path,
                                     std::optional<sim::chain::Window> window = {});
 /// The actions of Raft's specification, for TLC.
 std::unique_ptr<RunFile> tla_file(const std::string& path);
-/// An HTML report that shows the run: tools/viewer. It shows how `outcome` ended, if that is given.
-/// `lesson`: for a gallery, a JSON object with the page's title and links.
+/// An HTML report (tools/viewer). `outcome`, if given, overrides the verdict shown. `lesson` is for
+/// the gallery: a JSON object with the title and links.
 std::unique_ptr<RunFile> page_file(const std::string& path, const Finished* outcome = nullptr,
                                    std::string lesson = {});
-/// What clients asked and were answered: what `sim check` reads.
+/// The client history, for `sim check`.
 std::unique_ptr<RunFile> history_file(const std::string& path);
 
-/// The run for Perfetto, for ShiViz, and as a sequence diagram of Mermaid.
+/// Exports for Perfetto, ShiViz and Mermaid.
 std::unique_ptr<RunFile> chrome_file(const std::string& path);
 std::unique_ptr<RunFile> shiviz_file(const std::string& path);
 std::unique_ptr<RunFile> mermaid_file(const std::string& path);
 
 using RunFiles = std::vector<std::unique_ptr<RunFile>>;
 
-/// Runs `seed`; each of `files`, and `also` unless it is null, watches. Returns false, after
-/// printing why, if a file could not be written; if one could not be created, nothing is run.
+/// Runs `seed` with `files` and the optional `also` as observers. Prints an error and returns false
+/// if a file could not be written. If one could not be created, nothing is run.
 bool run_into_files(const Loaded& loaded, u64 seed, const RunFiles& files,
                     sim::scenario::Watcher* also, Finished& run);
 

@@ -24,7 +24,7 @@ std::string virtual_seconds(sim::VirtualTime end) {
   return fmt::format("{}.{}", tenths / 10, tenths % 10);
 }
 
-/// All options of the world, and how often each class of faults came.
+/// Writes the world's options, and the number of injected faults per class.
 void write_faults(const Loaded& loaded, const Finished& run, trace::JsonWriter& json) {
   const sim::WorldOptions options = sim::scenario::run_options(loaded.scenario, run.result.seed);
   json.key("faults").begin_object();
@@ -177,8 +177,7 @@ std::string repeat_command(const Loaded& loaded, const Finished& run) {
 
 std::string shrink_line(const Target& target, std::string_view property, std::string_view file) {
   if (property == "expectation") return {};
-  return fmt::format("to make it small: {}\n",
-                     sim_command_line(target, "shrink " + shell_word(file)));
+  return fmt::format("to shrink it: {}\n", sim_command_line(target, "shrink " + shell_word(file)));
 }
 
 std::string verdict_line(const Finished& run) {
@@ -189,7 +188,7 @@ std::string verdict_line(const Finished& run) {
   if (run.result.search_was_cut) line += " undecided=1";
   if (!run.result.waived.empty()) line += " waived=" + run.result.waived;
   if (!run.result.missed.empty()) line += " missed=1";
-  if (!run.crash.empty()) return line;  // nothing else is known of such a run
+  if (!run.crash.empty()) return line;  // A crashed run has no statistics.
   return line + fmt::format(" events={} virtual_s={} digest={}", run.result.events,
                             virtual_seconds(run.result.end),
                             sim::trace_file::print(run.result.digest));
@@ -204,8 +203,8 @@ std::string faults_line(const Loaded& loaded, const Finished& run) {
 
 namespace {
 
-/// The command that finds where two runs of this seed begin to differ. A random world has no file
-/// unless the failure left one; then there is no command. Nor is there one if it is unreliable.
+/// The `sim bisect` command for this seed. Empty if bisection is unreliable for the target, or if a
+/// random world left no trace file.
 std::string bisect_command(const Loaded& loaded, const Finished& run) {
   if (!loaded.target.system().bisect_caveat().empty()) return {};
   if (!run.failure_file.empty()) {
@@ -316,7 +315,7 @@ Exit conclude(const Loaded& loaded, const Finished& run, bool json, Output& out)
   log_summary(tested.line(false) + '\n' + verdict_line(run));
   if (!json && run.crash.empty()) out.line(tested.line(false));
   if (!json && !run.result.missed.empty()) {
-    out.line("the run has missed what it should test: " + run.result.missed);
+    out.line("the run did not reach the situation under test: " + run.result.missed);
   }
   out.write(result_lines(loaded, run, json));
   return out.finish(exit);

@@ -19,14 +19,14 @@ namespace snowflk::host {
 struct Finished {
   sim::scenario::RunResult result;
   u64 wall_ns = 0;
-  bool twice = false;                        // the seed was run twice
-  std::optional<sim::Violation> difference;  // between the two runs
-  std::string usual_causes;                  // appended to a difference that has no details
-  std::string crash;                         // the assertion or signal that ended the run
-  std::optional<sim::scenario::LedgerCounts> ledger;  // if one was asked for
+  bool twice = false;                                 // the seed was run twice
+  std::optional<sim::Violation> difference;           // between the two runs
+  std::string usual_causes;                           // a hint on common causes of nondeterminism
+  std::string crash;                                  // the assertion or signal that ended the run
+  std::optional<sim::scenario::LedgerCounts> ledger;  // fault coverage, with --ledger
   std::string failure_file;                           // the trace of a failure, if one was written
-  std::string page;                                   // and its HTML report
-  std::string repeated_by;  // a command; empty: the run has a scenario and a seed
+  std::string page;                                   // the path of its HTML report
+  std::string repeated_by;  // overrides the reproduction command unless empty
   SNOWFLK_STATE(result, wall_ns, twice, difference, usual_causes, crash, ledger, failure_file, page,
                 repeated_by);
 };
@@ -43,22 +43,22 @@ std::string signature_of(const Finished& run);
 bool hangs(const Finished& run);
 sim::Outcomes outcomes_of(const Loaded& loaded, const Finished& run);
 
-/// `word` as a shell reads it, in quotes if need be.
+/// Quotes `word` for the shell if necessary.
 std::string shell_word(std::string_view word);
 /// "snowflk sim run FILE", with --node if a program is under test. `words` are quoted already.
 std::string sim_command_line(const Target& target, std::string_view words);
 /// The command that repeats a run: "snowflk sim run FILE --seed 7".
 std::string repeat_command(const Loaded& loaded, u64 seed);
-/// The same for a run that failed. If two runs of the seed differed, it is run twice again.
+/// The reproduction command of a failed run. Adds --twice 100% for nondeterminism.
 std::string repeat_command(const Loaded& loaded, const Finished& run);
-/// The line that says how to shrink the failure in `file`. Empty for an expectation at the end of a
-/// run, which is no part of a schedule and cannot be shrunk.
+/// The line that says how to shrink the failure in `file`. Empty if a scenario's expectation
+/// failed.
 std::string shrink_line(const Target& target, std::string_view property, std::string_view file);
 /// "verdict=pass seed=7 events=61234 virtual_s=60.0 digest=..."
 std::string verdict_line(const Finished& run);
 /// The random faults of a run: "faults seed=7: nodes=5 loss=1.20% ...; came: loss=12 ...".
 std::string faults_line(const Loaded& loaded, const Finished& run);
-/// The lines before the verdict line of a run that failed, each with its end.
+/// The newline-terminated lines that describe a failure, printed before the verdict line.
 std::string failure_lines(const Loaded& loaded, const Finished& run);
 /// failure_lines() and the verdict line, or the JSON object, with a final line break.
 std::string result_lines(const Loaded& loaded, const Finished& run, bool json);
@@ -67,13 +67,13 @@ std::string json_object(const Loaded& loaded, const Finished& run);
 sim::trace_file::Identity identity_of(const Loaded& loaded, u64 seed);
 sim::trace_file::Ending ending_of(const Finished& run);
 
-/// How often a user's store has reached each state, also a declared one that never came.
+/// Reports how often a user's store hit each of its coverage points, including those never hit.
 void write_reached(const Target& target, const sim::StateCounts& reached, trace::JsonWriter& json);
 std::string reached_lines(const Target& target, const sim::StateCounts& reached);
 
 /// Adds the run to the command's log if it has failed.
 void log_if_failed(const Loaded& loaded, const Finished& run);
-/// Ends a command that has only this run: prints its evidence and its result, and returns the exit
+/// Finishes a single-run command: prints what was tested and the verdict, and returns the exit
 /// code.
 Exit conclude(const Loaded& loaded, const Finished& run, bool json, Output& out);
 

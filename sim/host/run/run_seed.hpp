@@ -10,17 +10,17 @@ namespace snowflk::host {
 /// Runs one seed. Two calls for the same seed must have the same result, or the seed fails.
 using RunSeed = std::function<Finished(u64 seed, const sim::scenario::RunManner& manner)>;
 
-/// The run passed although the cluster did not converge: a certificate proves that no cluster
-/// could.
+/// Whether the run passed with an exemption from the convergence check, because the injected faults
+/// provably made recovery impossible.
 bool is_excused(const Finished& run);
-/// The run passed, but the search for an order of the clients' operations was cut short, so that
-/// the log alone has checked them (judge_history.hpp).
+/// Whether the run passed although the linearizability search hit its limit, so that the client
+/// history was checked only against the log.
 bool is_undecided(const Finished& run);
 
 /// Runs one seed in this process and measures the time.
 Finished run_timed(const Loaded& loaded, u64 seed, sim::scenario::Watcher* watcher,
                    const sim::scenario::RunManner& manner = {});
-/// For the one run that a process shows. It also returns if a user's Raft crashes in a call.
+/// Like run_timed(), but recovers from a crash in user code. Only for single-run commands.
 Finished run_shown(const Loaded& loaded, u64 seed, sim::scenario::Watcher* watcher);
 /// Runs seeds with run_timed(), optionally counting fault coverage. It borrows `loaded`.
 RunSeed seed_runner(const Loaded& loaded, bool with_fault_coverage);

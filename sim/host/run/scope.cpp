@@ -24,9 +24,9 @@ std::string scope_text(const sim::Scope& scope, const char* nodes, const char* s
   return text;
 }
 
-/// Each of the JSON `members` follows a comma.
+/// Appends JSON `members`, each with a leading comma, to the scenario and reloads it.
 OrExit<Loaded> with_members(const Loaded& loaded, const std::string& members) {
-  std::string text = sim::scenario::plain_json(loaded.text).value();  // It keeps all lines.
+  std::string text = sim::scenario::plain_json(loaded.text).value();  // Preserves line numbers.
   return load_text(loaded.target, loaded.name, text.insert(text.rfind('}'), members));
 }
 

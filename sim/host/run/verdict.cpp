@@ -8,13 +8,13 @@
 namespace snowflk::host {
 namespace {
 
-// Smaller samples are often one-sided by chance.
+// Minimum sample sizes for warnings. Smaller samples are often skewed by chance.
 constexpr u64 kRunsForShares = 20;
 constexpr u64 kRandomRunsForNone = 5;
 constexpr u64 kOperationsForShares = 100;
 constexpr u64 kOperationsForNone = 10;
 
-/// Correct systems are far above a tenth in all the shares that are checked.
+/// Below 10 %. Correct systems are far above that in every ratio checked here.
 bool is_small_share(u64 part, u64 whole) { return part * 10 < whole; }
 
 void assess_answers(const Evidence& evidence, std::vector<std::string>& warnings) {

@@ -26,9 +26,9 @@ void write_evidence(const Evidence& evidence, trace::JsonWriter& json);
 /// Adds the evidence, the reason for an inconclusive result and the command's warnings to a
 /// summary.
 void add_evidence(const Evidence& evidence, Summary& line);
-/// The part of that which needs no runs.
+/// Adds only the reason for an inconclusive result and the warnings.
 void add_caveats(Summary& line);
-/// The most frequent kinds, each with its answers: "GET:120,SET:80,other:7".
+/// Reply counts of the most frequent operations: "GET:120,SET:80,other:7".
 std::string answers_by_kind(const Evidence& evidence);
 
 }  // namespace snowflk::host

@@ -1,6 +1,9 @@
 // The search driver. Swarm, campaign, hunt, explore and simulate<T> decide what to run; the driver
 // owns the workers, the budget, the shard, signals, progress, failure files, the summary and the
 // exit code.
+//
+// Runs execute in forked workers, so a crash is just a failed run. Results are consumed in item
+// order, so they do not depend on --jobs. Not thread-safe.
 #pragma once
 
 #include <chrono>
@@ -20,7 +23,7 @@
 
 namespace snowflk::host {
 
-/// Nothing: no limit.
+/// A time limit; nullopt means unlimited.
 using Budget = std::optional<std::chrono::nanoseconds>;
 
 /// Parses the value of --budget, or prints an error that shows `example`.
@@ -57,8 +60,8 @@ struct SearchSummary {
 /// The default share of seeds that run twice, in millionths.
 inline constexpr u32 kTwicePpm = 50'000;
 
-/// Whether `seed` is run twice. Exactly `twice_ppm` of a million seeds in a row are, evenly spread,
-/// whichever command runs them. REQUIRES: twice_ppm <= 1'000'000.
+/// Whether `seed` is run twice to check determinism. Selects exactly `twice_ppm` of any million
+/// consecutive seeds, evenly spaced. REQUIRES: twice_ppm <= 1'000'000.
 bool is_run_twice(u64 seed, u32 twice_ppm);
 
 class SearchDriver {
@@ -79,7 +82,7 @@ class SearchDriver {
   void record(Exit verdict);
   void record(const Evidence& evidence) { summary_.evidence.add(evidence); }
 
-  /// The seed for this shard of a search that draws its own runs.
+  /// Derives a distinct seed per shard, for searches that generate their own runs.
   [[nodiscard]] u64 shard_seed(u64 seed) const {
     return seed * options_.shard.count + options_.shard.index;
   }
@@ -133,7 +136,8 @@ class SearchDriver {
   bool failed_to_start_ = false;
 };
 
-/// Runs one seed in a worker, so that a crash is a result. Nothing: no worker could be started.
+/// Runs one seed in a worker, so that a crash becomes a result. Returns nullopt if no worker
+/// starts.
 std::optional<Finished> run_in_worker(const Loaded& loaded, u64 seed);
 
 }  // namespace snowflk::host

@@ -9,7 +9,7 @@
 
 namespace snowflk::host {
 
-/// How many of `count` come in a second; 0 if no time has passed.
+/// The rate of `count` per second; 0 if no time has passed.
 constexpr u64 per_second(u64 count, u64 nanoseconds) {
   const u64 microseconds = nanoseconds / 1000;
   return microseconds == 0 ? 0 : count * 1'000'000 / microseconds;
@@ -18,7 +18,7 @@ constexpr u64 per_second(u64 count, u64 nanoseconds) {
 struct ProgressState {
   u64 seeds = 0;
   u64 done = 0;
-  u64 done_here = 0;  // how many of them this process has done; the rate counts these
+  u64 done_here = 0;  // seeds run by this process, from which the rate is computed
   u64 failed = 0;
   std::chrono::milliseconds elapsed{0};  // since this process began
 };

@@ -29,7 +29,7 @@ std::optional<u64> number_of(const Environment& environment, const char* name) {
   return number;
 }
 
-/// The shard with this index, which `source` has given, or an error if there is none.
+/// Throws ShardError, naming `source`, if `index` is out of range.
 Shard checked(std::string_view source, u64 index, u64 count) {
   if (index < count) return Shard{.index = index, .count = count};
   throw ShardError("{}: shard {} is not among {} shards, which count from 0", source, index, count);
@@ -82,8 +82,8 @@ std::optional<Shard> bazel(const ShardRequest& request, const Environment& envir
   return checked("TEST_SHARD_INDEX", *index, *shards);
 }
 
-/// GNU parallel counts jobs from 1 and does not say how many there are. If each job has --seeds of
-/// its own, the job is no shard.
+/// GNU parallel counts jobs from 1 and does not export their total. Without --shards, a job with
+/// its own --seeds is not sharded.
 std::optional<Shard> parallel(const ShardRequest& request, const Environment& environment) {
   const auto job = number_of(environment, "PARALLEL_SEQ");
   if (!job) return std::nullopt;

@@ -1,7 +1,5 @@
-// Which part of a campaign or hunt a process runs. The command line or a scheduler's variables say
-// so.
-//
-// Shards are counted from 0: 0/4 is the first of four. Owns the names of those variables.
+// Determines which shard of a campaign or hunt this process runs, from the command line or a job
+// scheduler's environment variables. Shards count from 0: 0/4 is the first of four.
 #pragma once
 
 #include <expected>
@@ -24,7 +22,7 @@ struct Shard {
 std::string print(const Shard& shard);
 std::expected<Shard, std::string> parse_shard(std::string_view text);
 
-/// What the command line says.
+/// The sharding options on the command line.
 struct ShardRequest {
   std::string shard;          // --shard i/n; empty: not given
   std::optional<u64> shards;  // --shards n, for schedulers that set the index only
@@ -40,13 +38,13 @@ using Environment = std::function<const char*(const char* name)>;
 std::expected<Shard, std::string> find_shard(const ShardRequest& request,
                                              const Environment& environment);
 
-/// The variables of this process.
+/// Looks up a variable in the real process environment.
 const char* environment(const char* name);
 /// find_shard() for this process and its options --shard and --shards. Prints the problem.
 OrExit<Shard> wanted_shard(const std::string& shard, const std::string& shards, bool has_seeds);
 
-/// The number of this job of GNU parallel, from 1. Nothing: it is no such job, or --shard, --shards
-/// or SNOWFLK_SHARD tell the jobs apart already.
+/// The GNU parallel job number, from 1. Returns nullopt outside GNU parallel, or if --shard,
+/// --shards or SNOWFLK_SHARD is given.
 std::optional<u64> unsharded_job(const std::string& shard, const std::string& shards);
 
 /// The seeds of `shard`. The ranges of the shards follow each other, and their lengths differ by at

@@ -32,12 +32,12 @@ std::string note_of(const Loaded& loaded, const Failure& failure, const Explanat
                      beginning_of(step_text(loaded, without.step)), own.empty() ? "" : "  ", own);
 }
 
-/// The run's HTML report. The run may end in a failed assertion, so it happens in a process of
-/// its own. `path`: names of other files are made from it.
+/// Executes `run` in a child process, since it may crash, and returns its HTML report. Temporary
+/// files are created beside `path`.
 std::optional<std::string> html_of_run(const FailedRun& run, const std::string& path) {
   auto finished = run_in_worker(run.loaded, run.seed);
   auto page = finished ? html_of_finished(run.loaded, *std::move(finished), path) : std::nullopt;
-  if (!page) complain(path + ": the page of the run could not be made");
+  if (!page) complain(path + ": cannot create the HTML report");
   return page;
 }
 
@@ -48,7 +48,7 @@ std::optional<std::string> html_of_finished(const Loaded& loaded, Finished run,
   const std::string name = temporary_name(path);
   if (run.crash.empty()) {
     if (write_html_report(loaded, run.result.seed, name + ".html", run)) run.page = name + ".html";
-  } else if (write_failure_trace(loaded, name + ".trace", run)) {  // It shows where the run ends.
+  } else if (write_failure_trace(loaded, name + ".trace", run)) {  // Locates the crash.
     std::remove(run.failure_file.c_str());
   }
   if (run.page.empty()) return std::nullopt;

@@ -1,4 +1,4 @@
-// The HTML report of a schedule in which each step says whether the failure needs it.
+// The HTML report of a failing script, with each step marked as needed for the failure or not.
 #pragma once
 
 #include <optional>
@@ -10,14 +10,12 @@
 
 namespace snowflk::host {
 
-/// The HTML report of a run that has ended as `run` says. `path`: the names of temporary files
-/// are made from it.
+/// Returns the HTML report of a completed run. Temporary files are created beside `path`.
 std::optional<std::string> html_of_finished(const Loaded& loaded, Finished run,
                                             const std::string& path);
 
-/// Writes the HTML report of `run` to `path`, with the steps of its script as the notes of the
-/// story. `original`: the run that the schedule was made from, which the report can show too; null:
-/// none. Returns false, after printing why, if there is no report.
+/// Writes the HTML report of `run` to `path`, annotating each script step. If `original` is not
+/// null, the report also includes that unshrunk run. Prints an error and returns false on failure.
 bool write_explained_report(const std::string& path, FailedRun run,
                             const sim::search::Failure& failure,
                             const sim::search::Explanation& explanation, const FailedRun* original);

@@ -26,7 +26,7 @@ std::string step_text(const Loaded& loaded, std::size_t at) {
   step.note.clear();
   if (step.claims().empty()) return sim::scenario::write_step(step);
   const auto plain = sim::scenario::plain_json(loaded.text);
-  SNOWFLK_ASSERT(plain.has_value());  // It was read before.
+  SNOWFLK_ASSERT(plain.has_value());  // It has been parsed before.
   auto own = nlohmann::ordered_json::parse(*plain)["script"][at];
   own.erase("note");
   return own.dump();
@@ -36,7 +36,7 @@ std::string beginning_of(const std::string& text) {
   constexpr std::size_t kShown = 160;
   if (text.size() <= kShown) return text;
   std::size_t end = kShown;
-  while (end > 0 && (static_cast<u8>(text[end]) & 0xC0U) == 0x80U) end -= 1;  // whole characters
+  while (end > 0 && (static_cast<u8>(text[end]) & 0xC0U) == 0x80U) end -= 1;  // UTF-8 boundary
   return fmt::format("{}... ({} bytes)", text.substr(0, end), text.size());
 }
 

@@ -9,13 +9,12 @@
 
 namespace snowflk::host {
 
-/// The script asks for something impossible, so the run says nothing about the core.
+/// Whether the run failed because a script step could not be executed, rather than from a bug.
 bool is_script_error(const sim::search::Failure& failure);
 /// How the run ends without a step or a class of faults, in a few words.
 std::string_view outcome_without(const sim::search::Failure& without,
                                  const sim::search::Failure& failure);
-/// The step without its note. If it waits for something or expects something, the file's own words
-/// are kept.
+/// The step as JSON, without its note. Steps with conditions are copied from the file's text.
 std::string step_text(const Loaded& loaded, std::size_t at);
 /// The beginning of a long step, which may hold a value of many kilobytes.
 std::string beginning_of(const std::string& text);

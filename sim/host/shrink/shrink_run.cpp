@@ -21,9 +21,9 @@ using sim::search::Failure;
 using sim::search::Recording;
 using sim::search::Shrunk;
 
-/// The run as a schedule. A shrunk scenario is one already. A short run is recorded with as few
-/// classes of faults as the failure needs. The world of any other run is made smaller first. If no
-/// run can be recorded, the result is that world, and is not `recorded`.
+/// Converts the run into an explicit schedule, unless it is one already. A short run is recorded
+/// with the fewest fault classes that still fail; a long one has its world reduced first. If no
+/// recording fails, returns the reduced world with `scenario.recorded` false.
 Recording recorded(const FailedRun& failed, const Failure& failure, u64 runs_max, Effort& effort) {
   const auto& scenario = failed.loaded.scenario;
   const std::size_t long_schedule = scenario.system().tuning().long_schedule;
@@ -49,9 +49,8 @@ Recording recorded(const FailedRun& failed, const Failure& failure, u64 runs_max
   return world;
 }
 
-/// Shrinks the schedule, and then again in the form that the file will have. There a wait counts
-/// from the step before it, and a message is named by its place among those that wait, so other
-/// steps may be needless.
+/// Shrinks the schedule, then shrinks it again in its file representation. That uses relative
+/// delays and identifies messages by queue position, which can make further steps removable.
 Shrunk in_both_forms(const Recording& recording, const Failure& failure,
                      sim::search::ShrinkOptions& options, Effort& effort) {
   Shrunk shrunk = sim::search::shrink(recording, failure, options, effort);
@@ -68,7 +67,7 @@ Shrunk in_both_forms(const Recording& recording, const Failure& failure,
   return shrunk;
 }
 
-/// Starts again from the result, as the command would from its file, until that gains nothing.
+/// Re-records and re-shrinks the result until it stops getting smaller.
 Shrunk smallest(const Recording& recording, const Failure& failure,
                 sim::search::ShrinkOptions options, Effort& effort) {
   Shrunk shrunk = in_both_forms(recording, failure, options, effort);
@@ -85,8 +84,8 @@ Shrunk smallest(const Recording& recording, const Failure& failure,
   return shrunk;
 }
 
-/// Writes the result. After a signal there may be no time for that. Then the file has the last
-/// scenario that was kept. Returns why it cannot be written.
+/// Writes the final result. If the shutdown grace period expires first, the file keeps the last
+/// checkpoint.
 std::optional<FileProblem> write_last(ShrunkFile& file, const Shrunk& shrunk, bool stopped) {
   Effort last;
   if (!stopped) return file.write(shrunk.recording, last);
@@ -128,8 +127,8 @@ std::expected<bool, FileProblem> shrink_into(ShrunkFile& file, const FailedRun& 
 
 bool write_shrunk_report(const std::string& path, const FailedRun& original, const ShrunkFile& file,
                          const Failure& failure, bool minimal, Effort& effort) {
-  constexpr std::size_t kLabelledMax =
-      200;  // of a search that ended early; each step costs two runs
+  /// Annotating costs two runs per step, so it is skipped for a long script that is not minimal.
+  constexpr std::size_t kLabelledMax = 200;
   StopSignals::lift_time_limit();
   if (!file.last()) return write_explained_report(path, original, failure, {}, nullptr);
   const auto loaded = load_scenario(original.loaded.target, file.path());

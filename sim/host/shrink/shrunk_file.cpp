@@ -16,7 +16,7 @@ std::optional<FileProblem> ShrunkFile::write(const Recording& recording, Effort&
   const auto again = sim::scenario::parse(sim::search::file_of(recording, failure_, origin_),
                                           *target_.service, target_.user_code);
   if (!again) {
-    return FileProblem{Exit::usage, fmt::format("{}: the shrunk scenario cannot be kept: {}",
+    return FileProblem{Exit::usage, fmt::format("{}: the shrunk scenario cannot be saved: {}",
                                                 origin_, again.error().text)};
   }
   effort.twice = sim::scenario::needs_two_runs(failure_.property);
@@ -25,8 +25,9 @@ std::optional<FileProblem> ShrunkFile::write(const Recording& recording, Effort&
   if (!trial.failure.is_like(failure_)) {
     return FileProblem{
         Exit::usage,
-        fmt::format("{}: the shrunk scenario ends otherwise when it is read from a file: {}",
-                    origin_, trial.failure.none() ? "it passes" : trial.failure.sentence)};
+        fmt::format(
+            "{}: the shrunk scenario has a different outcome when it is read from a file: {}",
+            origin_, trial.failure.none() ? "it passes" : trial.failure.sentence)};
   }
   if (auto problem = write_file(path_, sim::search::file_of(recording, trial.failure, origin_))) {
     return problem;
@@ -36,18 +37,18 @@ std::optional<FileProblem> ShrunkFile::write(const Recording& recording, Effort&
 }
 
 void ShrunkFile::checkpoint(const Recording& recording, const Effort& search) {
-  constexpr int kSaveShare = 20;  // keeping takes at most this part of the time
+  constexpr int kSaveShare = 20;  // Checkpoints take at most 1/20 of the time.
   const Clock::time_point begun = Clock::now();
   if (begun < next_) return;
-  Effort effort;  // of its own, because the search counts its runs
-  effort.pass = "a file of what there is";
+  Effort effort;  // separate, so that these runs do not count against the search
+  effort.pass = "saving a checkpoint";
   effort.tests_program = search.tests_program;
   effort.is_quiet = search.is_quiet;
   effort.runs = search.runs;
   effort.steps = search.steps;
   effort.may_go_on = search.may_go_on;
   const Recording written = sim::search::as_written(recording, effort);
-  // A smaller scenario may fit where this one does not. The last write reports a problem.
+  // Ignore errors: a later, smaller scenario may succeed, and the final write reports them.
   if (!effort.stopped()) static_cast<void>(write(written, effort));
   const Clock::time_point ended = Clock::now();
   next_ = ended + std::max<Clock::duration>(kSaveEvery, kSaveShare * (ended - begun));

@@ -1,5 +1,5 @@
-// The file of `sim shrink`. It is written at the end, and now and then before, so that a search
-// which is stopped or killed leaves a result.
+// The output file of `sim shrink`. It is checkpointed periodically, so that an interrupted search
+// still leaves a result.
 #pragma once
 
 #include <chrono>
@@ -20,19 +20,18 @@ class ShrunkFile {
         origin_(original.origin()),
         target_(original.loaded.target) {}
 
-  /// Writes a recording in the form of a file (search::as_written), after its text has been read
-  /// and run. Returns why it cannot be written. If `effort` is stopped, the file stays as it is.
+  /// Serializes `recording`, which comes from `as_written`, verifies that the text still fails in
+  /// the same way, and writes it. Leaves the file unchanged if `effort` is stopped.
   std::optional<FileProblem> write(const sim::search::Recording& recording,
                                    sim::search::Effort& effort);
-  /// Writes a recording in any form, unless the file was written not long ago. The search does not
-  /// depend on that.
+  /// Converts and writes an intermediate result, at a limited rate. Does not affect the search.
   void checkpoint(const sim::search::Recording& recording, const sim::search::Effort& search);
 
   struct Content {
     sim::scenario::Scenario scenario;
-    sim::search::Trial trial;  // the run of the file
+    sim::search::Trial trial;  // the result of running the file
   };
-  /// What the file has; nothing if it has not been written.
+  /// The last contents written, if any.
   [[nodiscard]] const std::optional<Content>& last() const { return last_; }
   [[nodiscard]] const std::string& path() const { return path_; }
 

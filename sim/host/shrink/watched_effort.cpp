@@ -12,7 +12,7 @@ WatchedEffort::WatchedEffort(const Target& target, u32 most_jobs) {
   // may print in each of thousands of runs.
   tests_program = !target.node_arguments.empty();
   is_quiet = !target.provides(Needs::our_raft);
-  pass = "the run itself";
+  pass = "the original run";
   may_go_on = [this](const Effort& now) {
     status_.show([&] {
       const std::string left = now.steps > 0 ? fmt::format("{} steps left, ", now.steps) : "";

@@ -1,4 +1,4 @@
-// The effort of a search that a signal stops, and that shows on a terminal how far it is.
+// A search context that stops on a signal and shows progress on a terminal.
 #pragma once
 
 #include "sim/host/base/status_line.hpp"

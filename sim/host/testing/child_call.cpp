@@ -18,10 +18,11 @@
 namespace snowflk::host {
 namespace {
 
-/// The caller's handlers would report the end of this process as that of the test program.
+/// Drops the inherited signal and exit handlers and the output, so that the test framework does not
+/// report this child's death as its own.
 void detach_from_caller() {
   for (int signal = 1; signal < NSIG; ++signal) {
-    if (signal != SIGPROF) std::signal(signal, SIG_DFL);  // The runner has just set that one.
+    if (signal != SIGPROF) std::signal(signal, SIG_DFL);  // SIGPROF is the worker's watchdog.
   }
   sigset_t none;
   ::sigemptyset(&none);
@@ -55,7 +56,7 @@ SimResult run_in_child(const TestCall& call, const std::function<SimResult(const
   });
   if (!done) return result_of("environment", "no process could be started");
   if (done->status != sim::RunStatus::finished) {
-    return result_of("environment", "the process of the simulator has ended: " + done->text);
+    return result_of("environment", "the simulator process died: " + done->text);
   }
   SimResult result;
   const bool whole = decode(done->text, result);

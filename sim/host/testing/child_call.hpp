@@ -1,5 +1,5 @@
-// Runs the code of the command for a caller of snowflk/testing.hpp. That code sets signal handlers,
-// prints and may crash, so it gets a process of its own.
+// Runs the simulator in a child process for callers of snowflk/testing.hpp, because it installs
+// signal handlers, prints, and may crash.
 #pragma once
 
 #include <functional>
@@ -13,17 +13,17 @@ namespace snowflk::host {
 /// that process does not finish, the verdict is "environment".
 SimResult run_in_child(const TestCall& call, const std::function<SimResult(const Target&)>& work);
 
-/// A result with nothing else in it.
+/// A result with only a verdict and a message.
 SimResult result_of(std::string verdict, std::string sentence);
 
-/// While it lives, it takes in the standard error of this process and of its children.
+/// Captures the standard error of this process and its children during its lifetime.
 class StderrCapture {
  public:
   StderrCapture();
   StderrCapture(const StderrCapture&) = delete;
   StderrCapture& operator=(const StderrCapture&) = delete;
   ~StderrCapture();
-  /// The last lines so far, without the name of the command before them and the last end of line.
+  /// The last few captured lines, without the program name prefix and the final newline.
   [[nodiscard]] std::string last_lines() const;
 
  private:

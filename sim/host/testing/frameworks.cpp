@@ -13,8 +13,7 @@
 
 namespace snowflk::host {
 
-// Functions of the frameworks, which are never called. The address is null unless the program has
-// one.
+// Weak references that detect which test frameworks are linked. They are never called.
 [[gnu::weak]] void catch2_symbol() asm("_ZN5Catch16AssertionHandler8completeEv");
 [[gnu::weak]] void catch2_benchmark_symbol() asm(
     "_ZN5Catch10RunContext17benchmarkStartingERKNS_13BenchmarkInfoE");
@@ -27,7 +26,7 @@ std::map<std::string_view, detail::TestFramework>& adapters() {
   return by_name;
 }
 
-/// "FILE:LINE\n" follows it.
+/// The start of an assertion failure message; "FILE:LINE\n" follows.
 std::string assertion_prefix(std::string_view framework) {
   return fmt::format("a {} assertion fails at ", framework);
 }

@@ -19,7 +19,7 @@
 namespace snowflk::host {
 namespace {
 
-/// The error is a message.
+/// Loads the call's scenario, and returns what the loader printed as the error.
 std::expected<FailedRun, std::string> loaded_for(const Target& target, const TestCall& call) {
   const StderrCapture complaints;
   auto run = call.load(target);
@@ -59,8 +59,8 @@ void take_verdict(const Finished& run, SimResult& result) {
   result.sentence = sentence_of(run);
 }
 
-/// Runs a failed world once more, and adds its error output to the message of a crash. Nothing: it
-/// passes this time.
+/// Reruns a failed world, and appends its standard error to a crash message. Returns nullopt if the
+/// rerun passes.
 std::optional<Finished> rerun_failure(const TestCall& call, const FailedRun& failed,
                                       SimResult& result) {
   const StderrCapture errors;
@@ -117,7 +117,7 @@ SimResult first_failure(const Target& target, const TestCall& call) {
   const auto run = loaded_for(target, call);
   if (!run) return result_of("mistake", run.error());
   SearchDriver driver{kLibraryPolicy, {.jobs = call.options.jobs}};
-  // A property would remember in a second run what it has seen in the first.
+  // A user's property may be stateful, so it must not see the same run twice.
   const u32 twice_ppm = call.property == nullptr ? kAlwaysTwicePpm : 0;
   const auto failed = call.seeds
                           ? first_of(call, run->loaded, *call.seeds, kTwicePpm, driver)
@@ -151,7 +151,7 @@ SimResult explained(const Target& target, const TestCall& call, SimResult found,
   auto failed = loaded_for(target, call);
   if (!failed) return result_of("environment", failed.error());
   failed->seed = found.seed;
-  // Reports and scenarios name their files, so these get no path that differs from call to call.
+  // Reports and scenarios embed file names. Relative paths keep them reproducible.
   ScratchDirectory scratch;
   const bool has_directory = scratch.make() && ::chdir(scratch.file(".").c_str()) == 0;
   if (has_directory && shrinks) {
@@ -163,7 +163,7 @@ SimResult explained(const Target& target, const TestCall& call, SimResult found,
   found.scenario_file = file_name_of(failed->loaded, found.seed) + ".json";
   const auto run = rerun_failure(call, *failed, found);
   if (!has_directory) {
-    found.remark = "no temporary directory can be made, to shrink it and for its page";
+    found.remark = "cannot create a temporary directory for shrinking and the HTML report";
   }
   if (run && has_directory) {
     found.page = html_of_finished(failed->loaded, *run, "page").value_or("");

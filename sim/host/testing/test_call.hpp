@@ -10,20 +10,20 @@
 
 namespace snowflk::host {
 
-/// What a call of snowflk/testing.hpp asks for.
+/// The parameters of a call to the testing API (snowflk/testing.hpp).
 struct TestCall {
   const AnyType* type = nullptr;                           // null: the key-value store
-  const AnyProtocol* raft = nullptr;                       // null: full nodes, or core/raft
+  const AnyProtocol* raft = nullptr;                       // null: the built-in nodes
   std::function<OrExit<FailedRun>(const Target&)> load{};  // It prints its errors.
-  std::optional<sim::SeedRange> seeds{};                   // nothing: the one that is loaded
+  std::optional<sim::SeedRange> seeds{};                   // nullopt: the loaded run's seed
   const SimProperty* property = nullptr;  // If set, it replaces the simulator's checkers.
   SimOptions options;
 };
 
 SimResult first_failure(const Target& target, const TestCall& call);
 
-/// `found` with a scenario, an HTML report, and the names of their files. `shrinks`: the scenario
-/// is as small as possible. REQUIRES: first_failure() has returned `found`, and a world has failed.
+/// Adds a scenario, shrunk if `shrinks` is set, and an HTML report to `found`. REQUIRES: `found` is
+/// a failure returned by first_failure().
 SimResult explained(const Target& target, const TestCall& call, SimResult found, bool shrinks);
 
 /// Runs the worlds of `found` again in this process, so that a test framework sees their
@@ -31,7 +31,7 @@ SimResult explained(const Target& target, const TestCall& call, SimResult found,
 /// again. REQUIRES: first_failure() has returned `found`.
 [[nodiscard]] bool repeat_in_caller(const TestCall& call, const SimResult& found);
 
-/// Whether a call of the user's code did not return. Then each run takes seconds.
+/// Whether user code hung. Each rerun would then take seconds.
 bool is_endless(const SimResult& found);
 
 }  // namespace snowflk::host

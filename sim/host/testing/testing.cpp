@@ -30,7 +30,7 @@ std::optional<std::string> mistake_in(const TestCall& call) {
   const SimOptions& options = call.options;
   if (real::running_nodes() != 0) return "a snowflk::Node runs in this process: stop it first";
   if (options.seeds.first > options.seeds.last) return "seeds: write the smaller seed first";
-  if (options.seeds.last > INT64_MAX) return "seeds: a scenario's seed is below 2^63";
+  if (options.seeds.last > INT64_MAX) return "seeds: a scenario's seed must be below 2^63";
   if (options.jobs < 1 || options.jobs > 1024) return "jobs: expected 1 to 1024";
   const auto ms = options.endless_after.count();
   if (ms < 10 || ms > 10'000) return "endless_after: expected 10 ms to 10 seconds";
@@ -46,8 +46,8 @@ std::optional<std::string> mistake_in(const TestCall& call) {
   return call.type == nullptr ? std::nullopt : typed::invalid(*call.type);
 }
 
-/// Loads `text`, or the scenario of the swarm if that is empty. Its name is that of the type, so
-/// that the files of two types differ.
+/// Loads `text`, or the swarm scenario if it is empty. The scenario is named after the target, so
+/// that the failure files of different types do not collide.
 OrExit<FailedRun> load_as(const Target& target, const std::string& text) {
   std::string name{target.kind->scenario_name.empty() ? target.name() : target.kind->scenario_name};
   for (char& c : name) c = std::isalnum(static_cast<unsigned char>(c)) != 0 ? c : '_';
@@ -58,7 +58,7 @@ OrExit<FailedRun> load_as(const Target& target, const std::string& text) {
   return FailedRun{.loaded = *loaded, .seed = loaded->scenario.seed};
 }
 
-/// A generator draws worlds for full nodes. This leaves out what a user's Raft cannot have.
+/// Generated worlds assume full nodes. This strips the options that a user's Raft does not support.
 std::string world_for(const Target& target, const std::string& text) {
   if (sim::scenario::parse(text, *target.service, target.user_code)) return text;
   const auto whole = sim::scenario::parse(text);
@@ -94,7 +94,7 @@ SimResult with_counterexample(const TestCall& call, SimResult found) {
     return run_in_child(
         call, [&](const Target& target) { return explained(target, call, found, shrinks); });
   };
-  // Whatever happens from here on, the verdict is not lost.
+  // If shrinking or reporting fails, the original verdict is still returned.
   const bool shrinks = call.property == nullptr && options.shrink_runs > 0 && !is_endless(found);
   SimResult result = explain(shrinks);
   if (!has_verdict(result) && shrinks) {
@@ -105,7 +105,7 @@ SimResult with_counterexample(const TestCall& call, SimResult found) {
     found.remark = "it has no scenario: " + result.sentence;
     return found;
   }
-  if (result.page.empty() && result.remark.empty()) result.remark = "its page could not be made";
+  if (result.page.empty() && result.remark.empty()) result.remark = "cannot create the HTML report";
   write_failure(options.failures, result);
   return result;
 }

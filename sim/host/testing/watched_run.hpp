@@ -1,4 +1,4 @@
-// A run that a user's property checks: it shows the world as a RunView after each event.
+// Runs a seed and calls a user's property with a RunView after each event.
 #pragma once
 
 #include "sim/host/run/run_report.hpp"
@@ -9,7 +9,7 @@ namespace snowflk::host {
 /// Runs one seed in this process, until the property throws.
 Finished run_watched(const Loaded& loaded, u64 seed, const SimProperty& property);
 
-/// The same for the caller's process: it sets no timer, and has no result.
+/// Like run_watched(), but for the caller's process: no watchdog and no result.
 void repeat_watched(const sim::scenario::Scenario& scenario, u64 seed, const SimProperty& property);
 
 /// A framework's assertion terminates the process in the middle of a run. If `crash` is one in a

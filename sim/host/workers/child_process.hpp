@@ -7,8 +7,8 @@
 
 namespace snowflk::sim {
 
-/// Called in a child process: it is killed when `parent` exits, in whatever way. This holds for the
-/// program that takes its place, too. `parent` is what getpid() returned before the fork.
+/// Call in a child to have it killed when `parent` exits for any reason. The setting survives exec.
+/// `parent` is the result of getpid() before the fork.
 inline void exit_with_parent(pid_t parent) {
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (::getppid() != parent) ::_exit(2);  // The parent ended before prctl.

@@ -28,7 +28,7 @@
 namespace snowflk::sim {
 namespace {
 
-/// A signal that comes right before poll(2) is noticed after this time.
+/// The poll(2) timeout. It bounds the delay in noticing a signal that arrives just before the call.
 constexpr int kAskAgainMs = 200;
 
 struct Header {
@@ -60,8 +60,8 @@ bool read_all(int file, void* bytes, std::size_t size) {
 
 // ---- In a worker ----------------------------------------------------------------------------
 
-/// What this process works on. It is global because the assertion handler takes no argument of
-/// ours.
+/// The worker's result pipe and current seed. Global, because the assertion handler takes no
+/// context.
 struct Assignment {
   int results = -1;
   u64 seed = 0;
@@ -89,24 +89,25 @@ void on_assertion(const AssertInfo& info) {
                       std::to_string(info.line) + ")");
 }
 
-/// Comes after each kStepSecondsMax of processor time.
+/// Watchdog handler: fails the run if the same node step was already running at the previous tick.
 void on_time_spent(int) {
   static u64 before = 0;
   const u64 marks = step_marks();
   if (marks % 2 == 0 || std::exchange(before, marks) != marks) return;
-  exit_with_assertion("a step of a node ends (sim/host/workers/runner.cpp)");
+  exit_with_assertion("a node's step must terminate (sim/host/workers/runner.cpp)");
 }
 
-/// A node that loops within a step ends its run, and not the whole swarm.
+/// Starts a watchdog, so that an infinite loop in a node fails one run instead of hanging the
+/// search.
 void watch_steps() {
-  // The check of a user's code waits for ten seconds, and names the command.
+  // Longer than the 10-second watchdog for user code, which gives a better message.
   constexpr timeval kStepSecondsMax{.tv_sec = 15, .tv_usec = 0};
   std::signal(SIGPROF, on_time_spent);
   const itimerval every{.it_interval = kStepSecondsMax, .it_value = kStepSecondsMax};
   ::setitimer(ITIMER_PROF, &every, nullptr);
 }
 
-/// The next run needs as much as the last one, and a new page costs a fault.
+/// Keeps freed memory in the allocator, to spare the next run the page faults.
 void keep_freed_memory() {
   // NOLINTBEGIN(concurrency-mt-unsafe): a worker has one thread.
   ::mallopt(M_TRIM_THRESHOLD, 256 << 20);
@@ -154,8 +155,8 @@ std::string describe_end(int status) {
   return "exit status " + std::to_string(WEXITSTATUS(status));
 }
 
-/// SIGKILL comes from outside, so the seed is run again. A seed whose process is killed again and
-/// again is the cause itself, for instance because it needs too much memory.
+/// SIGKILL comes from outside, so the seed is retried. Repeated kills are blamed on the seed, which
+/// may for instance run out of memory.
 bool was_killed(int status) { return WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL; }
 constexpr u32 kKillsForgiven = 2;
 
