@@ -20,12 +20,12 @@ std::vector<const CLI::App*> children_of(const CLI::App& command) {
   return command.get_subcommands([](const CLI::App*) { return true; });
 }
 
-/// The pieces of a script, as formats. The script joins the words before the cursor that are no
-/// options, and takes the first branch whose command they begin with.
+/// Format strings for one shell's script. The script joins the non-option words before the cursor,
+/// and takes the first branch whose command is a prefix of them.
 struct ShellSyntax {
   std::string_view name;
   std::string_view offer;   // {0}: a word, {1}: its description
-  std::string_view branch;  // {0}: a command, {1}: its offers
+  std::string_view branch;  // {0}: a command, {1}: its completions
   std::string_view script;  // {0}: the program, {1}: the branches
 };
 
@@ -65,7 +65,7 @@ complete -c {0} -n '__{0}_offers >/dev/null' -f -a '(__{0}_offers)'
 )"},
 };
 
-/// One word on one line, for zsh and for fish.
+/// Quotes `text` as a single-line word for zsh and fish.
 std::string quoted_description(std::string_view text) {
   std::string word = "'";
   for (const char each : text) {
@@ -78,7 +78,7 @@ std::string quoted_description(std::string_view text) {
   return word + "'";
 }
 
-/// What may follow `command`: its commands, and the long options that its help shows.
+/// The completions after `command`: its subcommands and visible long options.
 std::vector<std::string> offers_after(const CLI::App& command, const ShellSyntax& shell) {
   std::vector<std::string> offers;
   const auto offer = [&](const std::string& word, const std::string& description) {

@@ -1,4 +1,4 @@
-// Compiles the parts of fmt 9 that its shared library has. Debian has no static one.
+// Instantiates the templates that fmt 9 keeps in its shared library. Debian ships no static libfmt.
 #include <fmt/format-inl.h>
 
 namespace fmt::detail {

@@ -17,7 +17,8 @@
 namespace snowflk::host::cli {
 namespace {
 
-/// Gives each row of these Markdown tables a line for its first two cells, and a paragraph.
+/// Converts Markdown tables to text: per row, a heading from the first two cells and an indented
+/// rest.
 std::string as_plain_text(std::string tables) {
   std::erase(tables, '`');
   std::istringstream lines{tables};
@@ -105,7 +106,7 @@ void add_help(CLI::App& root, Action& action) {
   auto* man = help.add_option("--man", "Write a man page for each command into this directory");
   man->option_text("DIR")->excludes(named);
   const CLI::Option* markdown =
-      help.add_flag("--markdown")->description("Print scenario or checks as tables of Markdown");
+      help.add_flag("--markdown")->description("Print the topic (scenario or checks) as Markdown");
   set_action(help, action, [&root, words, man, markdown](const Target& target) {
     complete_help(target, root);
     return man->empty() ? print_help_of(root, *words, !markdown->empty())

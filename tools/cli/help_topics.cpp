@@ -15,7 +15,7 @@
 namespace snowflk::host::cli {
 namespace {
 
-/// In the order of the reference.
+/// The properties in the order of the reference manual.
 std::vector<sim::PropertyRow> listed_properties() {
   std::vector<sim::PropertyRow> rows;
   for (const sim::PropertyRow& row : sim::kProperties) {
@@ -36,7 +36,7 @@ std::string property_tables() {
     }
     text += fmt::format("| `{}` | {} | {} |\n", row.name, row.kind, row.rule);
   }
-  text += "\n## Why a property was not judged\n\n| reason | meaning |\n| --- | --- |\n";
+  text += "\n## Why a property was not checked\n\n| reason | meaning |\n| --- | --- |\n";
   for (const sim::SkipReasonRow& row : sim::skip_reason_rows()) {
     text += fmt::format("| `{}` | {} |\n", name_of(row.excuse), row.meaning);
   }
@@ -92,7 +92,7 @@ std::string property_help(std::string_view name) {
     return fmt::format("{} ({}): {}", row->name, row->kind, row->rule);
   }
   for (const sim::SkipReasonRow& row : sim::skip_reason_rows()) {
-    if (name_of(row.excuse) == name) return fmt::format("{} (not judged): {}", name, row.meaning);
+    if (name_of(row.excuse) == name) return fmt::format("{} (skip reason): {}", name, row.meaning);
   }
   return {};
 }

@@ -1,4 +1,4 @@
-// What `snowflk help` explains besides commands.
+// The topics of `snowflk help` other than commands: scenario keys and checked properties.
 #pragma once
 
 #include <string>
@@ -12,10 +12,10 @@ std::string topic_tables(std::string_view topic);
 /// The table `name` of these tables, or else their rows of that name. Empty if there is neither.
 std::string part_of_tables(const std::string& tables, std::string_view name);
 
-/// A sentence that names the table or row nearest to `word`, or else all these tables.
+/// Suggests the table or row name closest to `word`, or else lists the tables.
 std::string advice_on_parts(const std::string& tables, std::string_view word);
 
-/// A sentence that names the topic or property nearest to `word`, or else all topics.
+/// Suggests the topic or property closest to `word`, or else lists the topics.
 std::string advice_on_topics(std::string_view word);
 
 /// The kind and the rule of a property, in one line. Empty if there is no such property.

@@ -11,7 +11,7 @@
 namespace snowflk::host::cli {
 namespace {
 
-/// Without its indentation. roff prints it as it is, so that a reader can copy it into a shell.
+/// Strips the indentation and escapes `text`, so that roff prints it verbatim for copy and paste.
 std::string roff_text(std::string_view text) {
   text.remove_prefix(std::min(text.find_first_not_of(' '), text.size()));
   std::string result = text.starts_with('.') ? "\\&" : "";
@@ -34,14 +34,14 @@ std::string in_capitals(std::string text) {
   return text;
 }
 
-/// The usual name of the section that the help begins with `title`.
+/// Maps a heading in the help to the conventional man section name.
 std::string man_section(const std::string& title) {
   if (title == "Positionals:") return "ARGUMENTS";
   if (title == "Exit codes:") return "EXIT STATUS";
   return in_capitals(title.substr(0, title.size() - 1));
 }
 
-/// `line` has a name and, behind `gap`, the beginning of its description.
+/// Formats a list item. `gap` separates the name in `line` from its description.
 std::string man_item(std::string_view line, std::string_view gap) {
   const std::size_t end = std::min(line.find(gap), line.size());
   const std::string description = roff_text(line.substr(end));
@@ -49,7 +49,8 @@ std::string man_item(std::string_view line, std::string_view gap) {
                      description.empty() ? "" : "\n");
 }
 
-/// What follows the usage. A list has a title and indented lines; all other text is description.
+/// Converts the help after the usage line. A heading with indented lines becomes a section; all
+/// other text goes into DESCRIPTION.
 std::string man_sections(std::istringstream& help) {
   std::string description;
   std::string lists;

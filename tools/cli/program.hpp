@@ -1,4 +1,4 @@
-// The whole command, for any program: `snowflk`, and those that replicate a user's type.
+// The subcommand table, shared by `snowflk` and by programs built around user code.
 #pragma once
 
 #include "tools/cli/base/command_line.hpp"

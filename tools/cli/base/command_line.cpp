@@ -95,7 +95,7 @@ void set_action(CLI::App& command, Action& chosen, Action action) {
 
 std::expected<Action, Exit> read_command_line(const Target& target, Subcommands commands,
                                               std::span<const std::string> words) {
-  // An action may refer to its command, so it keeps them all alive.
+  // Actions may refer to their CLI::App, so the returned action keeps the whole tree alive.
   const auto root =
       std::make_shared<CLI::App>(fmt::format(fmt::runtime(target.kind->description), target.name()),
                                  std::string{program_name()});
@@ -120,7 +120,7 @@ std::expected<Action, Exit> read_command_line(const Target& target, Subcommands 
 }
 
 int run_command(const Target& target, Subcommands commands, int argc, char** argv) {
-  // Output sees a reader that closes the pipe as EPIPE (sim/host/base/output.hpp).
+  // `Output` handles a closed pipe through EPIPE.
   std::signal(SIGPIPE, SIG_IGN);
   set_assert_handler(end_on_assertion);
   try {

@@ -28,7 +28,7 @@ constexpr Subcommand sim_command(std::string_view name, AddCommand* add,
   return {.name = name, .add = add, .needs = needs, .is_in_sim = true};
 }
 
-/// The same for one that takes --node.
+/// A `sim` subcommand that accepts --node.
 constexpr Subcommand with_node(std::string_view name, AddCommand* add) {
   Subcommand command = sim_command(name, add);
   command.add_options = add_node_options;
@@ -40,8 +40,8 @@ constexpr Subcommand with_verdict(Subcommand command) {
   return command;
 }
 
-/// Checks the words that follow the program's name, and returns what runs their command. If they
-/// are wrong or ask for --help, it prints the answer and returns the exit code.
+/// Parses the arguments after the program name, and returns the action to run. For invalid
+/// arguments or --help, prints the error or the help and returns the exit code.
 std::expected<Action, Exit> read_command_line(const Target& target, Subcommands commands,
                                               std::span<const std::string> words);
 

@@ -1,9 +1,8 @@
-// The subcommands of `snowflk`. A new one needs a file of its own, its declaration below, and a row
-// in tools/cli/program.cpp. Its examples and exit codes stand in tools/cli/base/help_table.cpp.
+// The subcommands of `snowflk`. To add one, write its source file, declare it below, and add rows
+// to tools/cli/program.cpp and, for examples and exit codes, tools/cli/base/help_table.cpp.
 //
-// Each function adds its subcommand to `parent`. If the command line chooses the subcommand,
-// `action` is set to what runs it. Options are checked before anything runs, so an action never
-// sees wrong ones.
+// Each function registers its subcommand with `parent`, and sets `action` if the command line
+// selects it. The action runs only after all options have been parsed.
 #pragma once
 
 #include <functional>
@@ -30,7 +29,7 @@ AddCommand add_serve, add_demo, add_status, add_member, add_merge_files, add_ins
 /// Sets `chosen` to `action` if the command line selects `command`.
 void set_action(CLI::App& command, Action& chosen, Action action);
 
-/// The same for a function of the parsed arguments, with or without the target.
+/// Overloads that bind the parsed arguments to `run`.
 template <class Arguments>
 void set_action(CLI::App& command, Action& chosen, std::shared_ptr<Arguments> arguments,
                 Exit (*run)(const Target&, const Arguments&)) {
@@ -42,9 +41,9 @@ void set_action(CLI::App& command, Action& chosen, std::shared_ptr<Arguments> ar
   set_action(command, chosen, [=](const Target&) { return run(*arguments); });
 }
 
-/// Runs the action of a command, with something around it.
+/// Middleware around a command's action.
 using Wrapper = std::function<Exit(const Target&, const Action&)>;
-/// Adds options that several commands share. The result does what they ask for.
+/// Registers options that several commands share, and returns the wrapper that implements them.
 using AddOptions = Wrapper(CLI::App& command);
 AddOptions add_node_options;
 

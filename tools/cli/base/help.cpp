@@ -20,7 +20,7 @@ namespace {
 constexpr std::size_t kHelpColumns = 98;
 constexpr std::size_t kNameColumns = 30;  // CLI11 puts descriptions to the right of these
 
-/// Breaks each line of `text` between words. The last line has no end.
+/// Word-wraps `text`. The result has no trailing newline.
 std::string within_columns(const std::string& text, std::size_t columns) {
   std::string result;
   std::istringstream lines{text};
@@ -105,8 +105,8 @@ void complete_help_of(const Target& target, CLI::App& command) {
   command.footer(footer + examples_text(target, *help) + "\n\n" + exit_codes_text(*help));
 }
 
-/// If `word` is an option that `command` does not have: the complaint, with the nearest option.
-/// Else empty.
+/// If `word` is an unknown option, returns an error message with the closest match; otherwise
+/// empty.
 std::string unknown_option(const CLI::App& command, std::string_view word) {
   if (!word.starts_with("--") || word.size() == 2) return {};
   const std::string_view name = word.substr(2, word.find('=') - 2);

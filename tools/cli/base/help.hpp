@@ -1,4 +1,4 @@
-// The help of all commands: its layout, and the complaints about wrong words.
+// Help formatting, and error messages for unknown commands and options.
 #pragma once
 
 #include <span>
@@ -16,7 +16,8 @@ const CLI::App* subcommand_named(const CLI::App& command, std::string_view name)
 /// "snowflk sim campaign run"
 std::string as_typed(const CLI::App& command);
 
-/// Gives every command what help_table.hpp says of it. Call it once, before any help is printed.
+/// Adds the examples, exit codes and value names of help_table.hpp. Call once, before printing
+/// help.
 void complete_help(const Target& target, CLI::App& root);
 
 /// Breaks the lines of `text` at the width of the help.
@@ -25,12 +26,12 @@ std::string help_text(const CLI::App& command);
 /// Prints the help of `command` on standard output. Returns `verdict`, unless printing fails.
 Exit print_help(const CLI::App& command, Exit verdict);
 
-/// The complaint about `word`, which is no subcommand of `parent`. It suggests the commands of that
-/// name one level below, or else the nearest name.
+/// The error message for an unknown subcommand of `parent`. Suggests commands of that name one
+/// level down, or else the closest name.
 std::string unknown_command(const CLI::App& parent, std::string_view word);
 
-/// The complaint about the first word that is no command where one is expected, about the first
-/// unknown option, or about a missing subcommand. Empty if there is none of these.
+/// The error message for the first unknown command or option, or for a missing subcommand. Empty if
+/// there is none.
 std::string wrong_word(const CLI::App& root, std::span<const std::string> words);
 
 }  // namespace snowflk::host::cli

@@ -12,16 +12,18 @@ constexpr ExitMeaning kWrongLine{Exit::usage, "the command line is wrong"};
 constexpr ExitMeaning kWrongInput{Exit::usage, "the command line or an input file is wrong"};
 constexpr ExitMeaning kNoOutput{Exit::environment, "the output could not be written"};
 constexpr ExitMeaning kNoAnswer{Exit::environment, "the node does not answer"};
-constexpr ExitMeaning kSignalled{Exit::unfinished, "a signal stopped it"};
+constexpr ExitMeaning kSignalled{Exit::unfinished, "interrupted by a signal"};
 
 Codes codes_of_group() {
   return {
       {Exit::usage, "the subcommand is missing or unknown; each subcommand lists its own codes"}};
 }
 
-Codes codes_of_printing() { return {{Exit::pass, "it is printed"}, kWrongLine, kNoOutput}; }
+Codes codes_of_printing() {
+  return {{Exit::pass, "the output was printed"}, kWrongLine, kNoOutput};
+}
 
-/// The codes of a command that judges runs, and `more`.
+/// The exit codes shared by all commands that check runs, followed by `more`.
 Codes codes_of_runs(std::string_view pass, const Codes& more) {
   Codes codes{{Exit::pass, pass},
               kWrongInput,
@@ -57,9 +59,9 @@ std::vector<CommandHelp> help_of_program() {
   }
   return {
       {"",
-       {{"demo", "Starts a real cluster on this machine, with a page to watch it.",
-         Needs::our_raft},
-        {"sim run figure8", "Tells Figure 8 of the Raft paper as a story.", Needs::store},
+       {{"demo", "Starts a real cluster on this machine, with a web dashboard.", Needs::our_raft},
+        {"sim run figure8", "Runs Figure 8 of the Raft paper, and prints its events.",
+         Needs::store},
         {"sim swarm --seeds 1..100", "Tests 100 random clusters with random faults."},
         {"help scenario", "Lists the keys of scenarios; `help checks` lists what is checked."},
         {"help sim run", "Prints the options, examples and exit codes of one command."}},
@@ -86,38 +88,42 @@ std::vector<CommandHelp> help_of_runs() {
   return {
       {"sim",
        {{"sim list", "Names the bundled scenarios.", Needs::our_raft},
-        {"sim run figure8", "Runs one of them, and tells it as a story.", Needs::store},
+        {"sim run figure8", "Runs one of them, and prints its story (event log).", Needs::store},
         {"sim swarm --seeds 1..100", "Tests 100 random clusters with random faults."}},
        codes_of_group()},
       {"sim list",
        {{"sim list", "Prints the names that sim run takes in place of a file."}},
        codes_of_printing()},
       {"sim run",
-       {{"sim run figure8", "Runs a bundled scenario, and tells it as a story.", Needs::store},
+       {{"sim run figure8", "Runs a bundled scenario, and prints its story (event log).",
+         Needs::store},
         {"sim run scenario.json --seed 7 --page run.html",
-         "Runs one seed of a file, and writes a page that shows the run."},
+         "Runs one seed of a file, and writes an HTML report of the run."},
         {"sim run scenario.json --seeds 1..50", "Runs 50 seeds, and prints a line for each."}},
-       codes_of_runs("every seed passed", {kSignalled})},
+       codes_of_runs("every seed passed", {{Exit::unfinished}})},
       {"sim swarm",
        {{"sim swarm --seeds 1..100", "Tests 100 random clusters, and prints a line for each."},
         {"sim swarm --seeds 1..100000 --jobs all --budget 10m --quiet",
          "Runs on all cores for at most ten minutes, and prints only the failures."},
         {"sim swarm --mode protocol --seeds 1..10000 --quiet",
-         "Tests Raft alone, without files, in many more elections a second.", Needs::store}},
-       codes_of_runs("every seed passed",
-                     {{Exit::unfinished, "--budget or a signal stopped it before the last seed"}})},
+         "Tests Raft without the storage layer, which is much faster.", Needs::store}},
+       codes_of_runs(
+           "every seed passed",
+           {{Exit::unfinished,
+             "stopped early by --budget or a signal, inconclusive, or a warning with --strict"}})},
       {"sim hunt",
        {{"sim hunt --runs 100 --without corpus",
          "Tries 100 new worlds, and shrinks the first failure."},
         {"sim hunt --budget 10m --jobs all --corpus worlds",
-         "Searches on all cores, and remembers what it learns for the next hunt."}},
+         "Searches on all cores, and saves the corpus for the next hunt."}},
        codes_of_runs("nothing was found",
-                     {{Exit::unfinished, "a signal stopped it, or it completed no run"}})},
+                     {{Exit::unfinished,
+                       "interrupted by a signal, inconclusive, or a warning with --strict"}})},
       {"sim new",
        {{"sim new python my_raft",
-         "Writes a node whose steps are left to you, and says how to test it."},
+         "Writes a Raft skeleton to fill in, with instructions for testing it."},
         {"sim new --kind store python my_store",
-         "Writes a small store with two mistakes to hunt."}},
+         "Writes a small store with two planted bugs to find."}},
        {{Exit::pass, "the project is written"},
         {Exit::usage, "the command line is wrong, or one of the files exists"},
         {Exit::environment, "a file could not be written"}}},
@@ -127,21 +133,23 @@ std::vector<CommandHelp> help_of_runs() {
         {"sim explore --crash-points scenario.json --seed 1",
          "Tries a crash at every point of one run."},
         {"sim explore --priorities --budget 60s", "Tries unusual orders of events for a minute."}},
-       codes_of_runs("no failure was found",
-                     {{Exit::unfinished, "the search is not complete; --resume continues it"}})},
+       codes_of_runs(
+           "no failure was found",
+           {{Exit::unfinished,
+             "incomplete (continue with --resume), inconclusive, or a warning with --strict"}})},
   };
 }
 
 std::vector<CommandHelp> help_of_pages() {
   return {
       {"sim gallery",
-       {{"sim gallery pages", "Writes the pages; begin with pages/index.html."},
-        {"sim gallery pages first.json second.json", "Writes pages for scenarios of your own."}},
-       {{Exit::pass, "the pages are written"}, kWrongInput, kNoOutput, kSignalled}},
+       {{"sim gallery pages", "Writes the HTML reports; begin with pages/index.html."},
+        {"sim gallery pages first.json second.json", "Writes reports of your own scenarios."}},
+       {{Exit::pass, "the reports were written"}, kWrongInput, kNoOutput, kSignalled}},
       {"sim play",
        {{"sim play", "Writes playground.html."},
         {"sim play figure8 --page mine.html", "Writes a playground that opens with Figure 8."}},
-       {{Exit::pass, "the page is written"},
+       {{Exit::pass, "the HTML file was written"},
         kWrongInput,
         {Exit::environment, "the playground is not installed, or the file could not be written"},
         kSignalled}},
@@ -163,7 +171,8 @@ std::vector<CommandHelp> help_of_campaigns() {
         {Exit::usage, "the command line is wrong, or the directory holds other results"},
         {Exit::environment},
         {Exit::unfinished, "--budget or a signal stopped it; the same command resumes the shard"},
-        {Exit::found, "seeds failed, or none ended within --budget; a retry does not help"}}},
+        {Exit::found,
+         "failed seeds, an inconclusive result, or a warning with --strict; do not retry"}}},
       {"sim campaign merge",
        {{"sim campaign merge campaigns --into all.ndjson",
          "Merges all results below campaigns, and prints each kind of failure."}},
@@ -171,10 +180,10 @@ std::vector<CommandHelp> help_of_campaigns() {
         kWrongInput,
         {Exit::environment, "a file could not be read or written"},
         {Exit::unfinished, "no seed failed, but a shard is missing or not done"},
-        {Exit::found, "seeds failed"}}},
+        {Exit::found, "failed seeds, an inconclusive result, or a warning with --strict"}}},
       {"sim campaign report",
        {{"sim campaign report campaigns", "Writes campaigns/report.html."}},
-       {{Exit::pass, "the page is written, also if seeds failed"},
+       {{Exit::pass, "the report was written, even if seeds failed"},
         kWrongInput,
         {Exit::environment, "a file could not be read or written"},
         {Exit::unfinished, "no shard has results yet, or a signal stopped it"}}},
@@ -188,10 +197,11 @@ std::vector<CommandHelp> help_of_failures() {
       {"sim replay",
        {{"sim replay run.trace", "Repeats the run, and compares every event with the trace."},
         {"sim replay scenario.json --seed 7 --at 120", "Shows the cluster after event 120."},
-        {"sim replay run.trace --page run.html", "Writes a page that shows the run."}},
+        {"sim replay run.trace --page run.html", "Writes an HTML report of the run."}},
        codes_of_runs(
            "the run passed, or the states or events that you asked for are shown",
-           {{Exit::unfinished, "a part of the journal is damaged, or a signal stopped it"},
+           {{Exit::unfinished,
+             "a damaged journal, a signal, an inconclusive result, or a warning with --strict"},
             {Exit::diverged}})},
       {"sim bisect",
        {{"sim bisect a.trace b.trace", "Finds the first event in which two traces differ."},
@@ -203,7 +213,7 @@ std::vector<CommandHelp> help_of_failures() {
         kSignalled}},
       {"sim shrink",
        {{"sim shrink failed.trace --page small.html",
-         "Writes the smallest scenario that fails in the same way, and its page."},
+         "Writes the smallest scenario that fails in the same way, and an HTML report."},
         {"sim shrink scenario.json --seed 7 --out small.json", "Shrinks a seed that fails."}},
        {{Exit::pass, "the smaller scenario is written"},
         {Exit::usage, "the command line or the file is wrong, or the run cannot be shrunk"},
@@ -212,16 +222,17 @@ std::vector<CommandHelp> help_of_failures() {
       {"sim explain",
        {{"sim explain failed.trace", "Says which classes of faults the failure needs."},
         {"sim explain small.json --page why.html",
-         "Says how the run ends without each step, and marks the steps on a page."}},
+         "Says how the run ends without each step, and writes an HTML report."}},
        {{Exit::pass, "the failure is explained"}, kNoFailure, kNoOutput, kSignalled}},
       {"sim check",
-       {{"sim check history.ndjson", "Judges a history, such as sim run --history writes."},
-        {"sim check history.edn --page history.html", "Judges a history of Jepsen, and draws it."}},
+       {{"sim check history.ndjson", "Checks a history, such as sim run --history writes."},
+        {"sim check history.edn --page history.html", "Checks a Jepsen history, and draws it."}},
        {{Exit::pass, "the history is linearizable"},
         {Exit::usage, "the command line is wrong, or the file is missing or holds no history"},
         {Exit::environment, "a file could not be read or written"},
         {Exit::linearizability, "the history is not linearizable"},
-        {Exit::unfinished, "--steps or a signal stopped the search before a verdict"}}},
+        {Exit::unfinished,
+         "stopped by --steps or a signal, inconclusive, or a warning with --strict"}}},
       {"sim tlc",
        {{"sim tlc run.ndjson --raft raft.tla --tlc tla2tools.jar",
          "Checks the actions that sim run --tla run.ndjson has written."}},
@@ -244,9 +255,9 @@ std::vector<CommandHelp> help_of_servers() {
        {{Exit::pass, "a signal has stopped the node cleanly"},
         {Exit::usage, "the configuration or the directory is wrong; a restart does not help"},
         {Exit::environment, "a port is in use, or a system call failed; a restart may help"},
-        {Exit::assertion, "an assertion failed, or the replicated type ended the program"}}},
+        {Exit::assertion, "an assertion failed, or the replicated type crashed"}}},
       {"demo",
-       {{"demo", "Starts three nodes, and prints the address of a page that shows them."},
+       {{"demo", "Starts three nodes, and prints the URL of their dashboard."},
         {"demo --nodes 5 --port 7400",
          "Starts five nodes that serve clients at ports 7400 to 7404."},
         {"demo --chaos 1 --for 30s", "Injects faults for 30 seconds, and checks what clients saw.",
@@ -275,13 +286,12 @@ std::vector<CommandHelp> help_of_servers() {
        {{Exit::pass, "the configuration is valid"}, kWrongInput, kNoOutput}},
       {"password",
        {{"password shop --rights write",
-         "Asks for a password, and prints the line of the user shop."}},
+         "Asks for a password, and prints the users file entry for shop."}},
        {{Exit::pass, "the line is printed"},
         {Exit::usage, "the command line is wrong, or no password was given"},
         kNoOutput}},
       {"certs",
-       {{"certs certs --config node.yml",
-         "Makes an authority, and a certificate for each of the peers."},
+       {{"certs certs --config node.yml", "Creates a CA, and a certificate for each peer."},
         {"certs certs --cluster-id 1 --node 4=10.0.0.4", "Adds one for a node that will join."},
         {"certs certs --client shop", "Adds one for a client."}},
        {{Exit::pass, "all certificates exist"}, kWrongInput, kNoOutput}},
@@ -350,7 +360,7 @@ struct ValueName {
   std::string_view command = {};  // empty: each command with this option
 };
 
-// The first row that fits counts.
+// The first matching row wins.
 constexpr ValueName kValueNames[] = {
     {"--add", "N,..."},
     {"--at", "EVENT|TIME", "sim replay"},
@@ -374,6 +384,7 @@ constexpr ValueName kValueNames[] = {
     {"--initial", "STRING"},
     {"--into", "FILE"},
     {"--journal", "FILE"},
+    {"--junit", "FILE"},
     {"--ledger", "FILE"},
     {"--log-level", "LEVEL"},
     {"--members", "N,..."},
@@ -395,6 +406,7 @@ constexpr ValueName kValueNames[] = {
     {"--shard", "I/N"},
     {"--shards", "N"},
     {"--shiviz", "FILE"},
+    {"--time-scale", "DURATION"},
     {"--timeout", "DURATION"},
     {"--tla", "FILE"},
     {"--tlc", "FILE"},

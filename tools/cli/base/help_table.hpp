@@ -10,7 +10,7 @@
 namespace snowflk::host::cli {
 
 struct Example {
-  std::string_view words;  // they follow the program's name
+  std::string_view words;  // the arguments after the program name
   std::string_view effect;
   Needs needs = Needs::any_raft;
 };

@@ -1,4 +1,4 @@
-// ASCII letters in lower case; all other bytes as they are.
+// Locale-independent ASCII lower-casing.
 #pragma once
 
 #include <string>

@@ -14,8 +14,8 @@ struct OutputFile {
   const std::string& path;  // borrowed; empty or "-": no file
 };
 
-/// Says which of `outputs` is the same file as `input` or as an output before it, however their
-/// paths are spelled. Nothing if all files differ.
+/// Returns an error message if an output is the same file as `input` or as another output, however
+/// their paths are spelled.
 std::optional<std::string> overwriting(const std::vector<OutputFile>& outputs,
                                        const std::string& input);
 

@@ -1,5 +1,4 @@
-// Calls a function again and again from a thread of its own, for example to show that a long search
-// goes on.
+// Calls a function periodically on a background thread, for example to show progress.
 #pragma once
 
 #include <chrono>

@@ -5,8 +5,8 @@
 
 namespace snowflk::host::cli {
 
-/// The result acts only if `command` is the chosen one. `strict_exit` replaces a pass with
-/// warnings.
+/// The wrapper has an effect only if `command` was selected. With --strict, a pass with warnings
+/// exits with `strict_exit`.
 Wrapper add_verdict_options(CLI::App& command, Exit strict_exit);
 
 }  // namespace snowflk::host::cli

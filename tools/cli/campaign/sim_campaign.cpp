@@ -151,8 +151,9 @@ void add_run(CLI::App& campaign, Action& action) {
   command->add_option("--out", to.out, "The directory for all campaigns [campaigns]");
   command->add_option("--budget", to.budget,
                       "Stop after this time, such as 30m; the same command resumes the shard");
-  command->add_option("--twice", to.twice, "The share of seeds to run twice and compare [5%]");
-  command->add_flag("--ledger", to.ledger, "Count which faults met which phase of the protocol");
+  command->add_option("--twice", to.twice,
+                      "The fraction of seeds to rerun as a determinism check [5%]");
+  command->add_flag("--ledger", to.ledger, "Record fault coverage by protocol phase");
   auto* most =
       command->add_option("--max-failures", to.search.failures_max, "Stop after this many failures")
           ->check(at_least_one);
@@ -226,7 +227,7 @@ void add_sim_campaign(CLI::App& sim, Action& action) {
   auto arguments = add_merge_options(merging, "merged.ndjson", "The file to write [merged.ndjson]");
   set_action(merging, action, arguments, merge);
   CLI::App& reporting = *campaign->add_subcommand("report", "Write the results as one HTML page");
-  arguments = add_merge_options(reporting, "", "The page to write [report.html in the first DIR]");
+  arguments = add_merge_options(reporting, "", "The file to write [report.html in the first DIR]");
   set_action(reporting, action, arguments, report);
 }
 

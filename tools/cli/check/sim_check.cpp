@@ -1,5 +1,5 @@
 // `snowflk sim check HISTORY`: checks whether a recorded history is linearizable. The history may
-// come from any system; docs/test/HISTORIES.md describes the forms that can be read and written.
+// come from any system; docs/test/HISTORIES.md describes the supported formats.
 #include <chrono>
 #include <cstdio>
 
@@ -59,7 +59,7 @@ Exit export_history(const sim::History& history, const CheckArguments& arguments
   return save_file(arguments.export_file, *text) ? Exit::pass : Exit::environment;
 }
 
-/// The page of the history, with the longest order of each key.
+/// The HTML report of the history, with the longest partial linearization of each key.
 std::string page_of(const sim::History& history, const sim::LinearVerdict& verdict,
                     const CheckArguments& arguments) {
   std::string again = fmt::format("{} sim check {}", program_name(), shell_word(arguments.file));
@@ -109,7 +109,7 @@ std::string report_text(const sim::History& history, const sim::LinearVerdict& v
   return out;
 }
 
-/// Returns work(). On a terminal, says each second for how long it has gone on.
+/// Returns work(), showing the elapsed time on a terminal meanwhile.
 template <class Work>
 auto with_clock(const std::string& what, Work work) {
   if (!stderr_is_terminal()) return work();
@@ -127,7 +127,7 @@ auto with_clock(const std::string& what, Work work) {
 void print_diagnostics(const std::string& file, const sim::ReadDiagnostics& diagnostics) {
   const sim::SkippedLines& skipped = diagnostics.skipped;
   if (skipped.count != 0) {
-    complain(fmt::format("{}:{}: this line holds no event of a client; skipped lines: {}", file,
+    complain(fmt::format("{}:{}: this line is not a client event; skipped lines: {}", file,
                          skipped.first, skipped.count));
   }
   for (const sim::InputWarning& warning : diagnostics.warnings) {
@@ -183,11 +183,11 @@ Exit run_check(const CheckArguments& arguments) {
     const Exit exported = export_history(*history, arguments);
     if (exported != Exit::pass) return exported;
   }
-  const sim::LinearVerdict verdict =
-      with_clock(fmt::format("looking for an order of {} operations", history->operations().size()),
-                 [&] { return judge_linearizable(*history, arguments.limits); });
+  const sim::LinearVerdict verdict = with_clock(
+      fmt::format("checking linearizability of {} operations", history->operations().size()),
+      [&] { return judge_linearizable(*history, arguments.limits); });
   if (!arguments.page.empty()) {
-    const std::string page = with_clock("looking for the longest orders", [&] {
+    const std::string page = with_clock("finding partial linearizations", [&] {
       const auto merged = sim::merge_calls(*history);
       return page_of(merged ? merged->history : *history, verdict, arguments);
     });
@@ -209,12 +209,12 @@ void add_sim_check(CLI::App& sim, Action& action) {
   check.add_flag("--json", arguments->json, "Print one JSON object instead of text");
   auto* form = check
                    .add_option("--export", arguments->export_form,
-                               "Write the history in this form too: ndjson, knossos or porcupine")
+                               "Write the history in this format too: ndjson, knossos or porcupine")
                    ->check(CLI::IsMember({"ndjson", "knossos", "porcupine"}));
   check.add_option("--to", arguments->export_file, "The file for --export [- for standard output]")
       ->needs(form);
   check.add_option("--page", arguments->page,
-                   "Write a page that draws the history to this file; see docs/try/PAGE.md");
+                   "Write an HTML report of the history to this file; see docs/try/PAGE.md");
   check.add_option("--initial", arguments->initial, "The value that every key has at first [none]");
   check.add_option("--steps", arguments->limits.steps_max,
                    "Give up after this many steps of the search, with exit code 8");

@@ -16,7 +16,7 @@ struct StrategyFlag {
   const char* help;
 };
 constexpr StrategyFlag kStrategyFlags[] = {
-    {kExhaustive, "--exhaustive", "Visit every state of a small cluster"},
+    {kExhaustive, "--exhaustive", "Model checking: visit every state of a small cluster"},
     {kPriorities, "--priorities", "Run many seeds, each scheduled by random priorities"},
     {kCrashPoints, "--crash-points",
      "Run one seed, and try every kind of crash at each of its effects"},
@@ -29,17 +29,17 @@ class OptionGroup {
   OptionGroup(CLI::App& command, ExploreOptions& options, const char* name)
       : command_(&command), owned_(&options.owned), name_(name) {}
 
-  /// An option whose value is kept with the search.
+  /// Adds an option whose value is stored in the checkpoint.
   CLI::Option* add(Strategies of, const char* name, auto& value, const char* help) {
     return note(command_->add_option(name, value, help), of, true);
   }
-  /// The same for a number with a default and a range.
+  /// Like add(), for a number with a default and a range.
   template <class N>
   void add_number(Strategies of, const char* name, N& value, std::array<N, 2> range,
                   const char* help) {
     add(of, name, value, help)->capture_default_str()->check(CLI::Range(range[0], range[1]));
   }
-  /// An option for this call only. It may be given with --resume.
+  /// Adds a per-invocation option, which may be combined with --resume.
   CLI::Option* add_for_call(Strategies of, const char* name, auto& value, const char* help) {
     return note(command_->add_option(name, value, help), of, false);
   }
@@ -74,10 +74,11 @@ void add_search_options(CLI::App& command, SearchArguments& search) {
                   64);
   command.add_option("--budget", search.budget,
                      "Stop after this much CPU time of all cores together, such as 60s");
-  command.add_option("--save", search.save,
-                     "The file to keep an unfinished search in, or none [the file of --resume, or "
-                     "snowflk-explore-STRATEGY.search]");
-  command.add_option("--resume", search.resume, "Resume the search that this file keeps");
+  command.add_option(
+      "--save", search.save,
+      "The checkpoint file for an unfinished search, or none [the file of --resume, or "
+      "snowflk-explore-STRATEGY.search]");
+  command.add_option("--resume", search.resume, "Resume the search from this checkpoint file");
   command.add_flag("--json", search.json, "Print one JSON object instead of text");
 }
 
@@ -87,7 +88,7 @@ void add_exhaustive_options(CLI::App& command, ExploreOptions& options) {
   OptionGroup group{command, options, "With --exhaustive"};
   const auto bound = [&](const char* name, auto& value, const char* help) {
     group.add(kExhaustive, name, value, help)
-        ->default_str(fmt::format("{}", u32{value}));  // some are bytes, which are no characters
+        ->default_str(fmt::format("{}", u32{value}));  // print u8 as a number
   };
   bound("--nodes", bounds.nodes, "How many nodes there are");
   bound("--terms", bounds.terms, "The last term in which a node can start an election");
@@ -99,12 +100,12 @@ void add_exhaustive_options(CLI::App& command, ExploreOptions& options) {
   bound("--heartbeats", bounds.heartbeats, "How many rounds of heartbeats leaders send");
   bound("--entries-per-message", bounds.entries_per_message,
         "How many entries one AppendEntries carries at most");
-  bound("--changes", bounds.changes, "How often leaders change the members");
+  bound("--changes", bounds.changes, "How many membership changes leaders propose");
   bound("--newcomers", bounds.newcomers, "How many of the nodes are not members at first");
   group.add_flag(kExhaustive, "--single-changes", bounds.joint_changes, false,
                  "Change one voter without a joint configuration");
   group.add_flag(kExhaustive, "--old-messages", bounds.old_messages, true,
-                 "Also deliver messages of terms that the receiver has left");
+                 "Also deliver messages from stale terms");
   group.add_flag(kExhaustive, "--no-symmetry", bounds.symmetry, false,
                  "Count states that differ only in the nodes' names as different");
   group
@@ -175,7 +176,7 @@ std::string misplaced_option(const ExploreOptions& options) {
                          option->get_name(), flags_of(of));
     }
     if (kept && !options.search.resume.empty()) {
-      return fmt::format("--resume: {} is kept with the search, and cannot be given again",
+      return fmt::format("--resume: {} is stored in the checkpoint, and cannot be given again",
                          option->get_name());
     }
   }

@@ -15,7 +15,7 @@ class Option;
 
 namespace snowflk::host::cli {
 
-using Strategies = unsigned;  // a bit for each
+using Strategies = unsigned;  // a bit mask
 inline constexpr Strategies kExhaustive = 1;
 inline constexpr Strategies kPriorities = 2;
 inline constexpr Strategies kCrashPoints = 4;
@@ -25,7 +25,7 @@ inline constexpr Strategies kForks = 8;
 struct OwnedOption {
   const CLI::Option* option;
   Strategies of;
-  bool kept;  // its value is kept with the search, so it cannot be given with --resume
+  bool kept;  // stored in the checkpoint, so it cannot be given with --resume
 };
 
 struct ExploreOptions {
@@ -41,7 +41,7 @@ struct ExploreOptions {
 
 void add_explore_options(CLI::App& command, ExploreOptions& options);
 
-/// "--exhaustive"; of several "--priorities, --crash-points, --forks".
+/// The comma-separated flags of `strategies`: "--priorities, --forks".
 std::string flags_of(Strategies strategies);
 /// Says which option was given although the chosen strategy, or --resume, does not allow it. Empty
 /// if there is none.

@@ -13,7 +13,7 @@
 namespace snowflk::host::cli {
 namespace {
 
-/// Each strategy has a file of its own. A search that was resumed stays in its file.
+/// The default checkpoint path: the file being resumed, or one named after the strategy.
 std::string default_save(const ExploreOptions& options) {
   if (!options.search.resume.empty()) return options.search.resume;
   return fmt::format("snowflk-explore-{}.search", flags_of(options.strategy).substr(2));

@@ -14,9 +14,9 @@ struct Listed {
   Loaded loaded;
   std::string topic;       // its folder: "replication"; may be empty
   std::string title;       // "Figure 8"
-  u32 lesson = 0;          // its number in the course, from 1; 0: it is no lesson
-  Motif motif = {};        // of a lesson
-  std::string store = {};  // the example that it runs; then `loaded` has only its name and story
+  u32 lesson = 0;          // its 1-based position in the course; 0: not a lesson
+  Motif motif = {};        // what a lesson's thumbnail shows
+  std::string store = {};  // the example store to run; if set, `loaded` has only name and story
 };
 
 struct Catalogue {

@@ -144,7 +144,7 @@ std::string gallery_index(const std::vector<GalleryPage>& pages, std::string_vie
                      "<p>Sections and figures are those of the Raft paper, \"In Search of an "
                      "Understandable Consensus Algorithm\". The thesis is \"Consensus: Bridging "
                      "Theory and Practice\".</p>\n<p><code>{0} sim list</code> names the bundled "
-                     "scenarios, and <code>{0} sim run NAME</code> tells one in a terminal.</p>\n"
+                     "scenarios, and <code>{0} sim run NAME</code> runs one in a terminal.</p>\n"
                      "</footer>\n</html>\n",
                      escape_html(program_name()));
 }

@@ -29,7 +29,7 @@ std::expected<std::string, std::string> read_playground(const Target& target) {
   }
   if (!page->contains(fmt::format("<!--build {}-->", build_id()))) {
     complain(
-        fmt::format("{} is of another build, so its runs may differ from this program's", path));
+        fmt::format("{} is from another build, so its runs may differ from this program's", path));
   }
   return *std::move(page);
 }

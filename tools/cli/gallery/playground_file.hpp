@@ -11,7 +11,7 @@ namespace snowflk::host::cli {
 
 inline constexpr std::string_view kPlaygroundFile = "playground.html";
 
-/// Its HTML, or a sentence that says how to get it. Warns if it is of another build.
+/// Returns the playground's HTML, or an error that says how to get it. Warns on a build mismatch.
 std::expected<std::string, std::string> read_playground(const Target& target);
 
 }  // namespace snowflk::host::cli

@@ -1,4 +1,4 @@
-// `snowflk sim gallery`: a page for each bundled scenario, and an index of them.
+// `snowflk sim gallery`: writes an HTML report for each bundled scenario, and an index.
 #include <algorithm>
 #include <filesystem>
 #include <memory>
@@ -46,7 +46,7 @@ std::vector<GalleryPage> pages_of(const Catalogue& catalogue) {
   return pages;
 }
 
-/// What a page says of its place in the gallery.
+/// A report's title and navigation links, as JSON.
 std::string lesson_json(const std::vector<GalleryPage>& pages, std::size_t at,
                         bool has_playground) {
   const Listed& listed = *pages[at].listed;
@@ -97,7 +97,7 @@ Exit run(const Target& target, const GalleryArguments& arguments) {
     left_out = "The lessons on other protocols are left out, because they need python3.";
   }
   const std::filesystem::path directory{arguments.directory};
-  std::error_code created;  // if it fails, writing a page says why
+  std::error_code created;  // Writing the first file reports any error.
   std::filesystem::create_directories(directory, created);
   const auto playground = read_playground(target);
   auto problem = playground ? write_file(directory / kPlaygroundFile, *playground) : std::nullopt;
@@ -125,9 +125,9 @@ Exit run(const Target& target, const GalleryArguments& arguments) {
 }  // namespace
 
 void add_sim_gallery(CLI::App& sim, Action& action) {
-  auto* command = sim.add_subcommand("gallery", "Write pages that show how Raft works");
+  auto* command = sim.add_subcommand("gallery", "Write HTML reports that show how Raft works");
   const auto arguments = std::make_shared<GalleryArguments>();
-  command->add_option("DIR", arguments->directory, "The directory for the pages")->required();
+  command->add_option("DIR", arguments->directory, "The output directory")->required();
   command->add_option("SCENARIO", arguments->scenarios,
                       "Show only these scenario files, or bundled scenarios");
   set_action(*command, action, arguments, run);

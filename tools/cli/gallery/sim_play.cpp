@@ -60,10 +60,10 @@ void add_sim_play(CLI::App& sim, Action& action) {
   const auto arguments = std::make_shared<PlayArguments>();
   auto* scenario = command->add_option(
       "SCENARIO", arguments->scenario,
-      "It opens with this file, or bundled scenario; see docs/try/PLAYGROUND.md");
+      "The scenario file or bundled scenario to preload; see docs/try/PLAYGROUND.md");
   command->add_option("--seed", arguments->seed, "The seed of that run [the seed of the scenario]")
       ->needs(scenario);
-  command->add_option("--page", arguments->page, "Write it to this file [playground.html]");
+  command->add_option("--page", arguments->page, "The HTML file to write [playground.html]");
   set_action(*command, action, arguments, run);
 }
 

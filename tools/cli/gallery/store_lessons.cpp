@@ -14,7 +14,7 @@ namespace {
 struct StoreLesson {
   const char* name;
   const char* title;
-  u32 note;  // of its picture
+  u32 note;  // the script note at which the thumbnail is drawn
 };
 constexpr StoreLesson kStoreLessons[] = {{"quorum_register", "A quorum register", 2},
                                          {"paxos", "Paxos", 3},

@@ -10,7 +10,7 @@ namespace snowflk::host::cli {
 
 class StoreLessons {
  public:
-  /// False: they cannot run, and the reason was printed.
+  /// Adds the lessons. Prints an error and returns false if they cannot run.
   bool add_to(Catalogue& catalogue);
   /// Calls `use` while the program of the lesson runs.
   Exit with(const Listed& lesson, const std::function<Exit(const Loaded&)>& use) const;

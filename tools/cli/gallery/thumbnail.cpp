@@ -21,7 +21,7 @@ struct Point {
   long y = 0;
 };
 
-/// The colour that the page of a run gives a term (tools/viewer/src/base/colours.ts).
+/// A term's colour, as in the HTML report (tools/viewer/src/base/colours.ts).
 std::string fill_of_term(u64 term) {
   return term == 0 ? "#b4b9c1" : fmt::format("hsl({},62%,66%)", term * 275 / 2 % 360);
 }
@@ -67,8 +67,8 @@ std::string draw_node(const sim::story::Actor& actor, Point at, long radius) {
   return svg + circle("up", radius, fill_of_term(actor.term.value)) + label(at, "name", name);
 }
 
-/// `length` times the sine, by Bhaskara's formula. It errs by less than 0.2 %, and spares each
-/// start of the program the loading of libm.
+/// `length` times the sine, by Bhaskara's approximation (error below 0.2 %). Avoids loading libm at
+/// startup.
 constexpr long times_sine(long length, long degrees) {
   const long product = degrees % 180 * (180 - degrees % 180);
   const long rounded = (8 * length * product / (40'500 - product) + 1) / 2;
@@ -125,7 +125,7 @@ std::string draw_log(const Thumbnail::Log& log, Point start, long pitch) {
   return svg;
 }
 
-/// The logs stand in the middle of the space from `left` on.
+/// Draws the logs centred in the area to the right of `left`.
 std::string draw_logs(const std::vector<Thumbnail::Log>& logs, long left) {
   constexpr long kNames = 24;
   constexpr long kPitchMax = 28;

@@ -1,4 +1,4 @@
-// A small picture of a run at one of its notes, for the index of the gallery.
+// An SVG thumbnail of the cluster at an annotated script step, for the gallery index.
 #pragma once
 
 #include <string>
@@ -11,14 +11,14 @@ namespace snowflk::host::cli {
 
 /// What a thumbnail shows.
 struct Motif {
-  u32 note = 0;       // the moment: the number of a note of the script, from 1
+  u32 note = 0;       // when to draw: the 1-based index of a "note" in the script
   bool ring = false;  // the nodes, with their roles, votes and cut links
   bool logs = false;
 };
 
 class Thumbnail final : public sim::scenario::Watcher {
  public:
-  /// `scenario` must outlive it. REQUIRES: the script has the note of the motif, and a later one.
+  /// Borrows `scenario`. REQUIRES: the script has more than `motif.note` notes.
   Thumbnail(const sim::scenario::Scenario& scenario, const Motif& motif);
 
   void event(const sim::World& world, const sim::StepRecord& record) override;
@@ -30,15 +30,15 @@ class Thumbnail final : public sim::scenario::Watcher {
   /// A node's log as it was last seen: a node that is down still has it on its disk.
   struct Log {
     std::vector<u64> terms;  // from index 1 on
-    u64 compacted = 0;       // so many entries have left it
+    u64 compacted = 0;       // the number of compacted entries
     u64 commit = 0;
-    u64 rotten = 0;  // the entry that the script damages; 0: none
+    u64 rotten = 0;  // the index of the entry that the script corrupts; 0: none
   };
 
  private:
   Motif motif_;
   std::string_view note_;
-  std::string_view drawn_at_;  // the note that ends the passage of note_
+  std::string_view drawn_at_;  // the note that triggers drawing: `note_` or the next one
   std::vector<Log> logs_;      // by id - 1
   std::string svg_;
 };

@@ -1,4 +1,4 @@
-// `snowflk sim hunt`: searches for a failure, and learns which worlds reach new states.
+// `snowflk sim hunt`: coverage-guided search for failures.
 
 #include <memory>
 
@@ -68,13 +68,14 @@ OrExit<sim::hunt::HuntOptions> hunt_options(const Target& target, const HuntArgu
                                  .keeps_going = arguments.keep_going,
                                  .without = {arguments.without.begin(), arguments.without.end()}};
   const auto kinds = node_kinds(subject, options.without);
-  if (kinds.empty()) return usage_error("--without: no kind of nodes is left");
+  if (kinds.empty()) return usage_error("--without: every kind of node is excluded");
   const auto why =
       sim::system_of(subject.user_code, kinds[0]->mode).unsupported_scope(subject.scope);
   if (!why.empty()) return std::unexpected(refuse(why));
   std::optional<FileProblem> problem;
   if (!arguments.corpus.empty()) problem = read_corpora(arguments.corpus, options.corpus);
-  // Depends on the kind of node: the shipped worlds reach their states only with our own store.
+  // Depends on the kind of node: the shipped corpus gives its coverage only with the built-in
+  // store.
   if (!problem && target.provides(Needs::store) && !options.without.contains("corpus")) {
     problem = parse_corpus("the shipped corpus", shipped_corpus(), options.corpus);
   }
@@ -110,8 +111,8 @@ Exit run(const Target& target, const HuntArguments& arguments) {
   if (tally.runs > 0 && tally.runs <= options->corpus.size() && tally.failures.empty() &&
       !search.json) {
     complain(
-        fmt::format("the hunt tried no new world: the {} of the corpus come first; give it "
-                    "longer, or use --without corpus",
+        fmt::format("the hunt tried no new world: the {} corpus entries run first; raise the "
+                    "budget, or use --without corpus",
                     options->corpus.size()));
   }
   const Exit exit = report_hunt(target, subject, driver, tally, !arguments.no_shrink);
@@ -121,29 +122,28 @@ Exit run(const Target& target, const HuntArguments& arguments) {
 }  // namespace
 
 void add_sim_hunt(CLI::App& sim, Action& action) {
-  auto* command =
-      sim.add_subcommand("hunt", "Search for a bug, and learn which worlds reach new states");
+  auto* command = sim.add_subcommand("hunt", "Run a coverage-guided search for bugs");
   const auto arguments = std::make_shared<HuntArguments>();
   command->add_option("--budget", arguments->budget, "Search for this time, such as 10m [30s]");
   command
       ->add_option("--runs", arguments->runs,
-                   "Run so many worlds instead, with the same result each time")
+                   "Run this many worlds instead of using a time limit; the result is reproducible")
       ->excludes("--budget");
   command->add_option("--seed", arguments->seed,
-                      "Another seed gives another hunt [1, or the job number under GNU parallel]");
+                      "The seed of the search [1, or the job number under GNU parallel]");
   command->add_option("--shard", arguments->shard,
-                      "This hunt is one of several, as in a campaign: 0/4 [0/1]");
+                      "The shard of a distributed hunt: 0/4 is the first of four [0/1]");
   command->add_option("--shards", arguments->shards,
                       "How many shards there are, if a scheduler says which one to run");
   add_jobs_option(*command, arguments->search.jobs, "How many worlds run at the same time [1]");
   command->add_option("--corpus", arguments->corpus,
-                      "Also begin with the worlds in this directory, and add new ones to it");
+                      "Load corpus entries from this directory, and save new ones there");
   command->add_flag("--keep-going", arguments->keep_going,
-                    "Go on after a failure, and group the failures by cause");
+                    "Continue after a failure, and group the failures by cause");
   command->add_option("--failures", arguments->search.failures,
                       "The directory for the files of failures, or none [.]");
   command->add_flag("--no-shrink", arguments->no_shrink,
-                    "Write only the whole scenario of a failure");
+                    "Save failing scenarios without shrinking them");
   command
       ->add_option(
           "--without", arguments->without,
@@ -153,7 +153,7 @@ void add_sim_hunt(CLI::App& sim, Action& action) {
   command->add_flag("--json", arguments->search.json, "Print one JSON object instead of text");
   command
       ->add_option("--distil", arguments->distil,
-                   "Do not search, but write the best worlds of the corpus to this file")
+                   "Minimize the corpus into this file instead of searching")
       ->excludes("--budget", "--runs", "--seed", "--json", "--keep-going");
   add_scope_options(*command, arguments->scope);
   for (const char* name : {"--runs", "--seed", "--corpus", "--failures", "--distil"}) {

@@ -1,4 +1,4 @@
-// The files of examples/new, which the command has wherever it is installed.
+// The project templates of examples/new, embedded in the executable.
 #pragma once
 
 #include "sim/host/base/embedded_file.hpp"

@@ -22,7 +22,7 @@ struct NewArguments {
   bool solved = false;
 };
 
-/// By their paths in the user's directory.
+/// The template files to write, keyed by destination path.
 std::map<std::filesystem::path, std::string_view> files_of(const NewArguments& arguments) {
   std::map<std::filesystem::path, std::string_view> files;
   const auto add = [&](const std::string& folder) {
@@ -50,7 +50,7 @@ Exit write_project(const NewArguments& arguments) {
   }
   Output out;
   for (const auto& [path, text] : files) {
-    std::filesystem::create_directories(path.parent_path(), error);  // write_file() says why not.
+    std::filesystem::create_directories(path.parent_path(), error);  // write_file() reports errors.
     if (const auto problem = write_file(path, text)) return out.finish(refuse(*problem));
     out.line("wrote " + shell_word(path.string()));
   }
@@ -72,11 +72,11 @@ void add_sim_new(CLI::App& sim, Action& action) {
   command
       ->add_option(
           "--kind", arguments->kind,
-          "raft: the simulator judges its log; store: any protocol, judged by its answers [raft]")
+          "raft: the simulator checks its log; store: any protocol, checked by its replies [raft]")
       ->check(CLI::IsMember({"raft", "store"}));
   command->add_flag(
       "--solved", arguments->solved,
-      "For python: write a whole Raft or three stores, with mistakes that can be switched on");
+      "For python: write a complete Raft or three stores, with bugs that can be switched on");
   set_action(*command, action, arguments, write_project);
 }
 

@@ -24,7 +24,7 @@ std::unexpected<Exit> broken(const std::string& message) {
 
 std::string complaints_beside(const std::string& file) { return file + ".err"; }
 
-/// Makes glibc fill memory with other bytes when it is allocated and when it is freed.
+/// Makes glibc fill allocated and freed memory with junk.
 constexpr const char* kStirred =
     "GLIBC_TUNABLES=glibc.malloc.perturb=165:glibc.malloc.tcache_count=0";
 

@@ -1,5 +1,5 @@
-// One of the two runs that `sim bisect` compares: the file that names it, and the build that can
-// run it again in a process of its own.
+// One of the two runs that `sim bisect` compares: its input file and the executable that replays
+// it.
 #pragma once
 
 #include <functional>
@@ -11,15 +11,15 @@
 
 namespace snowflk::host::cli {
 
-/// A chain file or a trace, and the text that its recording borrows from.
+/// A parsed chain file or trace, with the text that it points into.
 struct Read {
   std::string text;
   sim::chain::Recording recording;
 };
-/// Prints what is wrong with the file.
+/// Reads and parses `file`, or prints an error.
 OrExit<Read> read_side(const std::string& file);
 
-/// Its functions run the recorded run again, and print what went wrong.
+/// Each method replays the run in a child process, and prints any error.
 struct Side {
   static constexpr const char* kThisBuild = "/proc/self/exe";
 
@@ -27,13 +27,13 @@ struct Side {
   std::string file;                  // a trace, a chain file or a scenario
   std::vector<std::string> options;  // --node and --seed
   std::string prefix;                // of the paths of its temporary files
-  bool perturbs_memory = false;      // so that a read of uninitialized memory shows
+  bool perturbs_memory = false;      // exposes reads of uninitialized memory
   /// Polled a few times a second. If it returns false, the run ends with Exit::unfinished.
   std::function<bool()> keep_waiting;
 
   /// The chain file of the run, with each event of `window` in it ("": no window).
   [[nodiscard]] OrExit<Read> chain(const std::string& window) const;
-  /// The state after `event`, with one line for each part.
+  /// Dumps the state after `event`, one field per line.
   [[nodiscard]] OrExit<std::string> state(u64 event) const;
 };
 

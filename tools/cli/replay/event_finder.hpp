@@ -1,5 +1,5 @@
-// `snowflk sim replay --find`: prints the events whose line has all words, as the search of the
-// page does.
+// `snowflk sim replay --find`: prints the events that match all search words, like the search box
+// of the HTML report.
 #pragma once
 
 #include <functional>

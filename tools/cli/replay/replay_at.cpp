@@ -22,8 +22,7 @@ namespace {
 
 using sim::timeline::Timeline;
 
-/// The event that `word` names: its number, a time, or a number of steps from `here`. The error is
-/// a sentence.
+/// Resolves `word` to an event number. It may be a number, a time, or an offset from `here`.
 std::expected<u64, std::string> place_of(std::string_view word, u64 here,
                                          const Timeline& timeline) {
   const auto beyond = [&] {
@@ -100,7 +99,7 @@ struct Walk {
     slowest = std::max(slowest, std::chrono::duration_cast<std::chrono::microseconds>(took));
     return true;
   }
-  /// Goes where the lines of standard input say, until it ends or says q.
+  /// Reads positions from standard input until EOF or "q".
   void follow_input() {
     char line[256];
     for (;;) {
@@ -144,7 +143,7 @@ Exit replay_at(const FailedRun& run, const ReplayArguments& wanted) {
   }
   Output out;
   Exit exit = Exit::pass;
-  const FatalCall survives;  // The last event may be asked for.
+  const FatalCall survives;  // Showing the last event may repeat a crash in user code.
   if (!show_moments(timeline, wanted, out, exit)) return out.finish(Exit::nondeterminism);
   const bool as_recorded = !run.recorded || !lost.empty() ||
                            run.recorded->digest == sim::trace_file::print(finished.result.digest);

@@ -21,15 +21,15 @@ struct ReplayArguments {
   std::string window;
   std::string page;
   std::vector<std::string> at;  // "4711", "1.203s"
-  bool walk = false;            // lines of standard input say where to go next
+  bool walk = false;            // read the events to show from standard input
   bool state = false;           // print every part of the state instead of a summary
   bool json = false;
 };
 
 Exit replay_at(const FailedRun& run, const ReplayArguments& wanted);
 
-/// Shows the moments that `wanted` names. `exit` becomes Exit::usage if one of them does not exist.
-/// False: repeated events differed, which is printed.
+/// Prints the world at the events selected by --at and --walk. Sets `exit` to Exit::usage for an
+/// invalid --at. Prints an error and returns false if re-execution diverged.
 bool show_moments(const sim::timeline::Timeline& timeline, const ReplayArguments& wanted,
                   Output& out, Exit& exit);
 

@@ -84,7 +84,7 @@ Exit verdict(const ReplayArguments& wanted, const Finished& run, bool is_whole) 
 Exit write_page(const Target& target, const ReplayArguments& wanted, Opened& opened) {
   if (const auto lost = overwriting({{"--page", wanted.page}}, wanted.file)) return refuse(*lost);
   if (opened.world.replay().numbers.size() > UINT8_MAX) {
-    return refuse("--page: a page shows at most 255 nodes, and this journal names more");
+    return refuse("--page: a report shows at most 255 nodes, and this journal names more");
   }
   const auto loaded =
       load_text(target, wanted.file,

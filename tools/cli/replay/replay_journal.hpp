@@ -1,4 +1,4 @@
-// `snowflk sim replay` of the journal that a server kept (tools/cli/server/journal_file.hpp).
+// `snowflk sim replay` for the input journal of a real server (serve --journal).
 #pragma once
 
 #include <string>
@@ -10,7 +10,7 @@ namespace snowflk::host::cli {
 /// Whether the file begins as a journal does.
 bool is_journal(const std::string& file);
 
-/// Gives the node its inputs again, and compares what comes of them.
+/// Feeds the recorded inputs to a node, and compares its effects with the recorded ones.
 Exit replay_journal(const Target& target, const ReplayArguments& wanted);
 
 }  // namespace snowflk::host::cli

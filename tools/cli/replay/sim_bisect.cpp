@@ -24,9 +24,9 @@ using sim::chain::Difference;
 using sim::chain::Parting;
 using sim::chain::Window;
 
-// A difference may not show in every pair of runs. If it shows in half of them, 16 pairs miss it
-// once in 65,536 cases. Each attempt of look_closer() needs it to show twice, and 32 attempts all
-// fail once in 10,000 cases.
+// Nondeterminism may not appear in every pair of runs. If it appears in half of them, 16 pairs miss
+// it once in 65,536 cases. Each attempt of look_closer() needs it to appear twice, so 32 attempts
+// all fail about once in 10,000 cases.
 constexpr int kPairsMax = 16;
 constexpr int kLooksMax = 32;
 
@@ -85,7 +85,7 @@ class Bisection {
            difference.a.empty() != difference.b.empty();
   }
 
-  /// Runs what one file names twice, in two processes.
+  /// Runs A in two processes and compares them, retrying until they diverge.
   OrExit<Finding> in_two_runs() {
     // Checks the file first, so that a mistake is reported once and not by both processes.
     const auto named = load_failed_run(*target_, a_.file, arguments_->seed);
@@ -157,10 +157,9 @@ class Bisection {
     return look_closer(finding);
   }
 
-  /// Compares the events between the checkpoints that differ. Then it compares the few events
-  /// around the first difference again, with a digest of the state after each, and at last the
-  /// parts of the state. Runs that differ in another way each time may begin to differ earlier.
-  /// Then it looks there. After a signal it returns what it has.
+  /// Narrows down a divergence in three stages: the events between the differing checkpoints, then
+  /// a few events with a state digest after each, then the individual state fields. Moves the
+  /// window if a rerun diverges earlier. After a signal, returns the partial result.
   OrExit<Finding> look_closer(Finding finding) {
     const auto result = looked_closer(finding);
     if (result || result.error() != Exit::unfinished) return result;
@@ -171,7 +170,7 @@ class Bisection {
   OrExit<Finding> looked_closer(Finding& finding) {
     if (!finding.parting) return finding;
     for (int look = 0; look < kLooksMax; ++look) {
-      stage_ = fmt::format("look {} of {}", look + 1, kLooksMax);
+      stage_ = fmt::format("attempt {} of {}", look + 1, kLooksMax);
       Window& window = finding.parting->window;
       const auto wide = difference_in(window);
       if (!wide) return std::unexpected(wide.error());
@@ -194,13 +193,13 @@ class Bisection {
     return finding;
   }
 
-  /// The events from the last one whose state was compared, and equal, up to `event`.
+  /// The window from the last matching state digest up to `event`.
   static Window block_before(u64 event, const Window& window) {
     const u64 first = (event - 1) / sim::chain::kEventsPerState * sim::chain::kEventsPerState;
     return Window{.first = std::max(first, window.first), .last = event};
   }
 
-  /// The first difference in `window`. If the runs part earlier, `window` is moved there.
+  /// The first difference in `window`. If the runs diverge earlier, `window` is moved there.
   OrExit<std::optional<Difference>> difference_in(Window& window) const {
     const auto both = run_both(fmt::format("{}..{}", window.first, window.last));
     if (!both) return std::unexpected(both.error());

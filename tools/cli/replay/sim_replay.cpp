@@ -40,7 +40,7 @@ class Comparer final : public sim::scenario::Watcher {
     if (recorded != line_) difference_ = describe(recorded);
   }
 
-  /// What follows the last event that was compared: the ending, if all events were equal.
+  /// The unread part of the trace: only the footer, if all events matched.
   [[nodiscard]] std::string_view rest() const { return rest_; }
   /// Describes the first event that differs; empty if none does.
   [[nodiscard]] const std::string& difference() const { return difference_; }
@@ -76,7 +76,7 @@ std::optional<std::string> wrong_header(const Loaded& loaded, const RunIdentity&
                                  sim::scenario::run_options(loaded.scenario, identity.seed));
   expected.pop_back();
   if (line == expected) return std::nullopt;
-  if (identity.build != program_id(loaded.target)) {  // which may have had fewer options
+  if (identity.build != program_id(loaded.target)) {  // That build may have had fewer options.
     return not_comparable(*sim::chain::read_recording(line), *sim::chain::read_recording(expected));
   }
   std::size_t at = 0;
@@ -132,9 +132,9 @@ std::string trace_difference(const Target& target, const RunIdentity& identity,
   if (!ending && !last.empty()) {
     return "the run ended, but the next recorded event is " + sim::trace_file::describe_event(last);
   }
-  if (!ending) complain("the trace has no ending; all its events are equal");
+  if (!ending) complain("the trace has no footer; all its events are equal");
   if (!ending || ended_alike(target, identity, *ending, run)) return {};
-  return fmt::format("all events are equal, but the recorded ending is verdict={} digest={}",
+  return fmt::format("all events are equal, but the recorded outcome is verdict={} digest={}",
                      ending->verdict, ending->digest);
 }
 
@@ -156,7 +156,7 @@ Exit replay_chain(const Target& target, const std::string& file, std::string_vie
     why = fmt::format("equal before event {}, not after event {}: {} sim bisect names the event",
                       parting->window.first, parting->window.last, program_name());
   } else if (recorded->ending && !ended_alike(target, identity, *recorded->ending, run)) {
-    why = "all digests are equal, but the recorded ending is verdict=" + recorded->ending->verdict;
+    why = "all digests are equal, but the recorded outcome is verdict=" + recorded->ending->verdict;
   }
   return report_replay(*loaded, identity, run, why, json);
 }
@@ -188,7 +188,7 @@ Exit replay(const Target& target, const std::string& file, bool json) {
   return report_replay(*loaded, *identity, run, difference, json);
 }
 
-/// Warns if `file` is a recording whose run ended otherwise than `run`.
+/// Warns if `file` is a trace whose recorded outcome differs from that of `run`.
 void warn_of_another_run(const Target& target, const std::string& file, const Finished& run) {
   const auto text = read_file(file);
   if (!text || text->size() < 2) return;
@@ -274,7 +274,7 @@ void add_sim_replay(CLI::App& sim, Action& action) {
                    "With --chain: write each of these events in full: 4097..6144")
       ->needs(chain);
   command->add_option("--page", arguments->page,
-                      "Write a page that shows the run to this file; see docs/try/PAGE.md");
+                      "Write an HTML report of the run to this file; see docs/try/PAGE.md");
   command->add_option("--find", arguments->find,
                       "Print the events whose line has all these words: \"n2 request_vote\"");
   command->add_flag("--json", arguments->json, "Print one JSON object instead of text")

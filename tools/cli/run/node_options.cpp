@@ -17,11 +17,11 @@ Wrapper add_node_options(CLI::App& command) {
       [](const std::string& text) { return text.empty() ? "the value is empty" : ""; });
   command
       .add_option("--node-timeout", arguments->timeout_text,
-                  "How long that program may take for one line [10s]")
+                  "The timeout for each reply of the --node program [10s]")
       ->needs(node);
   command
       .add_flag("--process-per-start", arguments->process_per_start,
-                "Give each start of a node a new process of that program")
+                "Spawn a new --node process each time a node starts")
       ->needs(node);
   return [arguments](const Target& target, const Action& action) {
     return arguments->command.empty() ? action(target)

@@ -29,7 +29,7 @@ Exit finish_seeds(const sim::Scope& scope, SearchDriver& driver) {
   return driver.finish(line.add_count("not_run", totals.not_run), totals.not_run == 0);
 }
 
-/// Shows what the worlds that passed have tested of a user's type.
+/// Prints reply counts for each command of a user's state machine, over the passing runs.
 void print_answers(const Target& target, const std::vector<sim::AnswerCount>& answers,
                    Output& out) {
   if (answers.empty()) return;
@@ -51,8 +51,9 @@ void add_seeds_options(CLI::App& command, SeedsArguments& arguments) {
   add_jobs_option(command, arguments.jobs, "How many seeds run at the same time [1]");
   command.add_option("--failures", arguments.failures,
                      "The directory for the traces of seeds that fail, or none [.]");
-  command.add_option("--twice", arguments.twice,
-                     "The share of seeds to run twice and compare, such as 1/8 or 0 [5%]");
+  command.add_option(
+      "--twice", arguments.twice,
+      "The fraction of seeds to rerun as a determinism check, such as 1/8 or 0 [5%]");
   command.add_flag("--json", arguments.json, "Print one JSON object for each seed");
   command.add_flag("--quiet", arguments.quiet, "Print nothing for seeds that pass");
   command
@@ -71,7 +72,7 @@ void add_swarm_options(CLI::App& command, SwarmArguments& arguments) {
       ->check(
           CLI::IsMember(std::vector<std::string>(sim::kModeNames.begin(), sim::kModeNames.end())));
   command
-      .add_option("--generator", arguments.generator, "The version of the random worlds [newest]")
+      .add_option("--generator", arguments.generator, "The version of the world generator [newest]")
       ->check(CLI::Range(1U, sim::kGeneratorVersion));
 }
 
@@ -82,7 +83,7 @@ OrExit<Loaded> swarm_of(const Target& target, const SwarmArguments& arguments) {
     return usage_error("--mode: {} runs only in the mode {}", target.name(), name_of(mode));
   }
   if (!sim::system_of(target.user_code, mode).can_replicate(*target.service)) {
-    return usage_error("--mode: protocol nodes cannot replicate {}", target.name());
+    return usage_error("--mode: Raft-only nodes cannot replicate {}", target.name());
   }
   if (sim::draws(arguments.generator, mode)) {
     return swarm_scenario(target, mode, arguments.generator);

@@ -13,13 +13,13 @@ class Option;
 
 namespace snowflk::host::cli {
 
-/// What the command line says about the runs and their output.
+/// The options shared by `sim run` and `sim swarm`.
 struct SeedsArguments {
   std::string seeds;           // "1..50"; empty: not given
   std::string budget;          // a duration; empty: no limit
   std::string failures = ".";  // a directory, or "none"
-  std::string twice = "5%";    // a share
-  std::string ledger;          // a file; empty: none
+  std::string twice = "5%";    // the fraction of seeds to run twice
+  std::string ledger;          // the fault coverage file; empty: none
   sim::Scope scope;
   unsigned jobs = 1;
   bool json = false;
@@ -40,13 +40,13 @@ struct SwarmArguments {
   u32 generator = sim::kGeneratorVersion;
 };
 void add_swarm_options(CLI::App& command, SwarmArguments& arguments);
-/// The scenario of these worlds. Prints what is wrong with the arguments.
+/// Builds the swarm scenario, or prints a usage error.
 OrExit<Loaded> swarm_of(const Target& target, const SwarmArguments& arguments);
 
-/// The value of --twice in millionths. Prints what is wrong with `text`.
+/// Parses --twice into parts per million, or prints a usage error.
 OrExit<u32> twice_ppm_of(const std::string& text);
 
-/// Runs all seeds, prints a line for each, and a summary. Prints what is wrong with the arguments.
+/// Runs all seeds, and prints their results and a summary.
 Exit run_many(const Loaded& loaded, const sim::SeedRange& seeds, const SeedsArguments& arguments);
 
 }  // namespace snowflk::host::cli

@@ -37,12 +37,12 @@ void add_scope_options(CLI::App& command, sim::Scope& scope) {
   };
   command
       .add_option_function<std::string>(
-          "--nodes", take_nodes, "For your nodes: draw only clusters of these sizes, such as 3..5")
+          "--nodes", take_nodes, "For your nodes: use only clusters of these sizes, such as 3..5")
       ->option_text("MIN..MAX");
   command.add_option_function<std::string>(
       "--stage", take_stage,
       "For your nodes: test elections, replication, crashes or everything [everything]");
-  command.add_option("--waive", "For your nodes: these properties fail no run")
+  command.add_option("--waive", "For your nodes: ignore violations of these properties")
       ->delimiter(',')
       ->take_all()
       ->each(take_waived);

@@ -52,12 +52,12 @@ constexpr RunFileOption kRunFileOptions[] = {
     {"--tla", tla_file,
      "Write the actions of Raft's specification to this file; see docs/test/TRACES.md"},
     {"--history", history_file,
-     "Write what clients asked and were answered to this file; see docs/test/HISTORIES.md"},
+     "Write the client history to this file; see docs/test/HISTORIES.md"},
     {"--page", [](const std::string& path) { return page_file(path); },
-     "Write a page that shows the run to this file; see docs/try/PAGE.md"},
+     "Write an HTML report of the run to this file; see docs/try/PAGE.md"},
     {"--chrome", chrome_file, "Write the run for Perfetto and Chrome's tracing to this file"},
     {"--shiviz", shiviz_file, "Write the run for ShiViz to this file"},
-    {"--mermaid", mermaid_file, "Write the run as a sequence diagram of Mermaid to this file"}};
+    {"--mermaid", mermaid_file, "Write the run as a Mermaid sequence diagram to this file"}};
 
 bool wants_files(const SimRunArguments& arguments) {
   return std::ranges::any_of(arguments.files,
@@ -66,14 +66,14 @@ bool wants_files(const SimRunArguments& arguments) {
 
 // ---- The story --------------------------------------------------------------------------------
 
-/// Prints what happens, while it happens.
+/// Prints the story, a readable event log, as the run proceeds.
 class StoryTeller final : public sim::scenario::Watcher {
  public:
   StoryTeller(const sim::story::Style& style, Output& out) : story_(style, text_), out_(&out) {
     story_.head();
   }
   void event(const sim::World& world, const sim::StepRecord& record) override {
-    // A shrunk run has no clients of its own, and few events.
+    // Show every message in shrunk runs, which have no workload clients and few events.
     constexpr u64 kEventsOfShortRun = 200;
     story_.set_every_message(!world.healed() && world.options().workload.clients == 0 &&
                              world.counters().events <= kEventsOfShortRun);
@@ -85,7 +85,8 @@ class StoryTeller final : public sim::scenario::Watcher {
     print();
     if (text == sim::scenario::kWritesAgain) holds_back_ = true;
   }
-  /// If no try has helped, they are all left out.
+  /// Prints the rest. If the cluster never converged, omits the buffered retries of the final
+  /// write.
   void finish(const Finished& run) {
     story_.finish();
     if (std::exchange(holds_back_, false) && property_of(run) == "convergence") text_.clear();
@@ -97,7 +98,7 @@ class StoryTeller final : public sim::scenario::Watcher {
     if (text_.empty() || holds_back_) return;
     out_->write(text_);
     text_.clear();
-    // A long run, or one that a signal ends, shows its story so far.
+    // Flush periodically, so that a long or interrupted run still shows its output.
     const auto now = std::chrono::steady_clock::now();
     if (now - flushed_ < kFlushEvery) return;
     flushed_ = now;
@@ -197,7 +198,7 @@ Exit run_one(const Loaded& loaded, u64 seed, const SimRunArguments& arguments) {
   return conclude(loaded, run, false, out);
 }
 
-/// What is wrong with the files that were asked for; empty: nothing.
+/// Validates the output file options. Returns an error message, or empty.
 std::string misplaced_file(const SimRunArguments& arguments) {
   std::vector<OutputFile> outputs;
   for (const auto& [name, make, help] : kRunFileOptions) {
@@ -233,14 +234,15 @@ Exit run(const Target& target, const SimRunArguments& arguments) {
 }  // namespace
 
 void add_sim_run(CLI::App& sim, Action& action) {
-  auto* command = sim.add_subcommand("run", "Run a scenario and judge it");
+  auto* command = sim.add_subcommand("run", "Run a scenario and check it");
   const auto arguments = std::make_shared<SimRunArguments>();
   command
       ->add_option("SCENARIO", arguments->scenario,
                    "A scenario file, or a name that sim list prints; see docs/test/SCENARIOS.md")
       ->required();
   auto* seed = command->add_option(
-      "--seed", arguments->seed, "Run one seed, and tell it as a story [the seed of the scenario]");
+      "--seed", arguments->seed,
+      "Run one seed, and print its story, a readable event log [the seed of the scenario]");
   command->add_option("--seeds", arguments->seeds, "Run a range of seeds: 1..50")->excludes(seed);
   for (const auto& [name, make, help] : kRunFileOptions) {
     command->add_option(name, arguments->files[name], help);

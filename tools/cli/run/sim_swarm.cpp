@@ -33,11 +33,11 @@ void add_sim_swarm(CLI::App& sim, Action& action) {
   add_swarm_options(*command, arguments->swarm);
   command->add_option("--budget", arguments->budget, "Stop after this time, such as 10m");
   command->add_option("--ledger", arguments->ledger,
-                      "Write to this file how often each fault came in each phase of the protocol");
+                      "Write fault coverage (counts by fault and protocol phase) to this file");
   add_seeds_options(*command, *arguments);
   command
       ->add_flag("--report", arguments->report,
-                 "Print how often each fault came and each property was judged")
+                 "Print how often each fault was injected and each property was checked")
       ->excludes("--json");
   set_action(*command, action, arguments, run);
 }

@@ -1,5 +1,6 @@
-// `snowflk sim explain`: which steps of a failing schedule the failure needs, and which step
-// decides it. For a seed that fails: which classes of faults it needs, and until when.
+// `snowflk sim explain`: removes each step of a failing script in turn to see which are needed, and
+// finds the step after which the failure is inevitable. For a random run, finds which fault classes
+// are needed and for how long.
 #include <memory>
 
 #include <CLI/CLI.hpp>
@@ -51,12 +52,13 @@ std::string describe_classes(const Failure& failure, const DrawnExplanation& exp
   json.end_array().member("decided_at_ns", explanation.decided_at.value);
   line.text("classes", explanation.without.size()).text("needed", needed);
   line.text("enough", explanation.enough.size()).text("decided_at", decided_at);
-  text += fmt::format("\nwith these alone it fails alike: {}\n", enough.empty() ? "none" : enough);
+  text += fmt::format("\nthese faults alone reproduce the failure: {}\n",
+                      enough.empty() ? "none" : enough);
   if (explanation.decided_at == Duration{0}) {
-    return text + "with no time for faults at all it fails alike\n";
+    return text + "the failure also occurs without a fault phase\n";
   }
   return text + "with faults up to " + decided_at +
-         " it fails alike; if they end a millisecond earlier, it does not\n";
+         " it still fails; if they end a millisecond earlier, it does not\n";
 }
 
 /// Returns the table of steps, and adds them to `line`.
@@ -74,7 +76,7 @@ std::string describe_steps(const Loaded& loaded, const Failure& failure,
     const bool decides = at == explanation.decided_at;
     text += fmt::format("{:>4}  {:<16} {}{}{}\n", at + 1, fate, beginning_of(step),
                         is_fault ? "   a fault" : "",
-                        decides ? "   decides: healed from here on, it fails" : "");
+                        decides ? "   decides: fails even if all faults stop here" : "");
     json.begin_object().key("step").raw(step).member("without", fate);
     json.member("fault", is_fault).member("decides", decides).end_object();
     if (is_script_error(without)) {
@@ -104,7 +106,7 @@ Exit explain_failure(FailedRun failed, const Failure& failure, WatchedEffort& ef
   if (scenario.script.empty()) {
     const DrawnExplanation classes = sim::search::explain_drawn(scenario, options, failure, effort);
     text += describe_classes(failure, classes, !effort.stopped(), line);
-    scenario.story += fmt::format("\nWith these faults alone it fails alike: {}.",
+    scenario.story += fmt::format("\nThese faults alone reproduce the failure: {}.",
                                   fmt::join(classes.enough, ", "));
   } else {
     steps = sim::search::explain({.scenario = scenario, .options = options}, failure, effort);
@@ -134,7 +136,7 @@ Exit run(const Target& target, const FailureArguments& arguments) {
   }
   if (failure.none()) return refuse(failed->origin() + " passes");
   if (is_script_error(failure)) {
-    return refuse("this failure says nothing about the core: " + failure.sentence);
+    return refuse("this is an error in the scenario: " + failure.sentence);
   }
   return explain_failure(*failed, failure, effort, arguments);
 }
@@ -145,9 +147,10 @@ void add_sim_explain(CLI::App& sim, Action& action) {
   auto* command = sim.add_subcommand("explain", "Show which steps or faults a failure needs");
   const auto arguments = std::make_shared<FailureArguments>();
   arguments->add_input_options(*command);
-  add_jobs_option(*command, arguments->jobs, "How many processes try runs with random faults");
+  add_jobs_option(*command, arguments->jobs,
+                  "The number of worker processes for runs with random faults");
   command->add_option("--page", arguments->page,
-                      "Write a page that shows the run and what it needs to this file");
+                      "Write an HTML report that marks the needed steps to this file");
   command->add_flag("--json", arguments->json, "Print one JSON object instead of text");
   set_action(*command, action, arguments, run);
 }

@@ -43,7 +43,7 @@ std::string shrink_summary(const ShrunkFile& file, const Failure& failure, bool 
   return line.add("runs", runs).add("minimal", minimal).line(json) + '\n';
 }
 
-/// What the user can learn from a scenario that still fails by its own claim, and what to do next.
+/// Advice for a failure of the scenario's own expectation, as opposed to a built-in check.
 std::string advice_on_claim(const sim::scenario::Scenario& shrunk, const Loaded& original,
                             const Failure& failure) {
   const bool acts = std::ranges::any_of(shrunk.script, [](const sim::scenario::Step& step) {
@@ -52,11 +52,12 @@ std::string advice_on_claim(const sim::scenario::Scenario& shrunk, const Loaded&
   const std::string place =
       fmt::format("{} in {}", sim::search::place_of_claim(failure), original.name);
   if (acts || original.scenario.script.empty()) {
-    return "this is a claim of the scenario, not a check of the core: if it is wrong, correct " +
+    return "this is an expectation of the scenario, not a built-in check: if it is wrong, "
+           "correct " +
            place;
   }
   return fmt::format(
-      "the claim also fails without any step before it, so shrinking cannot show a "
+      "the expectation also fails without any step before it, so shrinking cannot show a "
       "cause: correct {}, or read in the story of that run why its steps do "
       "not make it true",
       place);
@@ -75,17 +76,17 @@ Exit print_shrunk(const ShrunkFile& file, const FailedRun& original, const Failu
   const auto& [scenario, trial] = *file.last();
   if (code == Exit::unfinished) {
     out.line(
-        fmt::format("stopped: by a signal ({} goes on)",
+        fmt::format("stopped: by a signal (to resume: {})",
                     sim_command_line(original.loaded.target, "shrink " + shell_word(file.path()))));
   }
   out.line(fmt::format("{} does not hold: {}", failure.property, trial.failure.sentence));
   if (sim::search::is_of_claim(failure)) {
     out.line(advice_on_claim(scenario, original.loaded, failure));
   } else if (!scenario.recorded) {
-    out.line("no schedule of this run fails alike, so the result keeps the form of the scenario");
+    out.line("no recorded schedule reproduces the failure, so the result is an ordinary scenario");
   }
   const std::string twice = fmt::format(" --seeds {0}..{0} --twice 100%", scenario.seed);
-  out.line(fmt::format("the smallest scenario that fails alike: {} ({}{})", file.path(),
+  out.line(fmt::format("the smallest scenario with the same failure: {} ({}{})", file.path(),
                        sim_command_line(original.loaded.target, "run " + shell_word(file.path())),
                        sim::scenario::needs_two_runs(failure.property) ? twice : ""));
   out.write("shrunk " + summary);
@@ -103,7 +104,9 @@ Exit run(const Target& target, const ShrinkArguments& arguments) {
                   *failed};
   effort.clear();
   if (effort.stopped()) {
-    if (!arguments.page.empty()) complain("there is no page, because the run itself had not ended");
+    if (!arguments.page.empty()) {
+      complain("no HTML report was written, because the original run had not finished");
+    }
     return print_shrunk(file, *failed, failure, false, effort.runs, arguments.json);
   }
   if (failure.none()) {
@@ -135,11 +138,11 @@ void add_sim_shrink(CLI::App& sim, Action& action) {
   command->add_option("--out", arguments->out,
                       "The scenario file to write [snowflk-NAME-seedN.min.json]");
   command->add_option("--page", arguments->page,
-                      "Write a page that shows the scenario beside the whole run to this file");
+                      "Write an HTML report of the shrunk and the original run to this file");
   command->add_option(
       "--runs", arguments->runs,
       "How many smaller worlds, and how many shorter schedules, to try at most [20000]");
-  add_jobs_option(*command, arguments->jobs, "How many processes try runs");
+  add_jobs_option(*command, arguments->jobs, "The number of worker processes");
   command->add_flag("--json", arguments->json, "Print one JSON object instead of text");
   set_action(*command, action, arguments, run);
 }

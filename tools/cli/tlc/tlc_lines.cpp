@@ -22,7 +22,7 @@ using nlohmann::json;
 /// TLC's integers have 32 bits.
 constexpr u64 kNumberMax = std::numeric_limits<i32>::max();
 
-// ---- The form of a trace ----------------------------------------------------------------------
+// ---- Trace format -----------------------------------------------------------------------------
 
 enum class Form : u8 { number, truth, numbers };
 struct Member {
@@ -31,7 +31,7 @@ struct Member {
 };
 struct MessageType {
   std::string_view name;
-  std::array<Member, 5> members;  // those without a name do not count
+  std::array<Member, 5> members;  // unused slots have no name
 };
 constexpr MessageType kMessageTypes[] = {
     {.name = "RequestVoteRequest", .members = {{{"mterm"}, {"mlastLogTerm"}, {"mlastLogIndex"}}}},
@@ -104,7 +104,7 @@ std::string tla_numbers(const json& value, std::string_view name) {
 
 // ---- Records ----------------------------------------------------------------------------------
 
-/// A member of `object` as a further field of a record.
+/// Formats a member of `object` as a TLA+ record field, with a leading comma.
 std::string tla_field(const json& object, std::string_view name, Form form = Form::number) {
   const json& value = required_member(object, name);
   if (form == Form::number) return fmt::format(", {} |-> {}", name, checked_number(value, name));
@@ -127,7 +127,7 @@ std::string tla_message(const json& line, u64 from, u64 to, std::string_view exp
   }
   std::string text = fmt::format(", message |-> [mtype |-> \"{}\", msource |-> {}, mdest |-> {}",
                                  type->name, from, to);
-  // The log of the voter, which only a proof needs.
+  // `mlog` is a history variable that only the proof uses.
   if (type->name == "RequestVoteResponse") text += ", mlog |-> <<>>";
   for (const Member& member : type->members) {
     if (!member.name.empty()) text += tla_field(message, member.name, member.form);
@@ -199,7 +199,7 @@ json take_trace_line(std::string_view& trace) {
 /// Validates the first line, and returns the ids of the servers.
 json servers_in_header(const json& line) {
   if (!line.contains("schema") || line["schema"] != sim::trace_file::kTlaSchema) {
-    reject_line("it is no trace for TLC, whose first line has the schema {}",
+    reject_line("not a TLC trace: the first line must have the schema {}",
                 sim::trace_file::kTlaSchema);
   }
   const std::size_t count = line.contains("Server") ? line["Server"].size() : 0;
@@ -211,8 +211,7 @@ json servers_in_header(const json& line) {
   return expected;
 }
 
-/// Adds the message that `line` sends to `sent`. Returns false if it receives one that is not
-/// there.
+/// Adds a sent message to `sent`. Returns false if `line` receives a message that was never sent.
 bool track_message(const json& line, std::set<std::string>& sent) {
   // `event` is the one that sent the message. Earlier versions did not write it, so null means any.
   const auto key = [&](const json& event, const char* from, const char* to) {
@@ -228,7 +227,7 @@ bool track_message(const json& line, std::set<std::string>& sent) {
   return sent.contains(key(line.value("sent", json{}), "from", "server"));
 }
 
-/// Advances `out.last` with each accepted line. Returns why no run can have the next one, if any.
+/// Advances `out.last` with each accepted line. Returns the first violation, if any.
 WrongLine translate_trace(std::string_view trace, TlcLines& out) {
   const json servers = servers_in_header(take_trace_line(trace));
   out.module = "---- MODULE snowflk_lines ----\nServers == {" + tla_numbers(servers, "Server") +

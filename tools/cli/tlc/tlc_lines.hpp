@@ -1,9 +1,8 @@
-// A trace of `sim run --tla` as the TLA+ module snowflk_lines, which tools/tlc/snowflk_trace.tla
-// reads.
+// Translates a trace of `sim run --tla` into the TLA+ module snowflk_lines, which
+// tools/tlc/snowflk_trace.tla reads.
 //
-// This validates the trace: TLC gets only lines that have all members, of the right types, in
-// numbers that it can hold. It also finds messages that nobody has sent, because TLC would have to
-// remember every message for that.
+// Validates field presence, types and integer ranges on the way. Also checks that every received
+// message was sent, which would otherwise force TLC to remember all messages.
 #pragma once
 
 #include <expected>
@@ -17,17 +16,17 @@ namespace snowflk::host::cli {
 /// A line of a trace, counted from 1, and what is wrong with it.
 struct WrongLine {
   u64 line = 0;
-  std::string variable;  // empty: no single one
+  std::string variable;  // the offending TLA+ variable, if there is one
   std::string sentence;
 };
 
 struct TlcLines {
   std::string module;
   u64 last = 0;     // the last line that the module has
-  WrongLine after;  // why no run can have the line after it; empty: the trace ends there
+  WrongLine after;  // the violation in line `last` + 1; empty if the trace ends at `last`
 };
 
-/// The error says why `trace` is no trace.
+/// Returns an error if `trace` is malformed.
 std::expected<TlcLines, WrongLine> tlc_lines(std::string_view trace);
 
 }  // namespace snowflk::host::cli

@@ -38,8 +38,7 @@ std::string find_program(std::string_view name) {
   return {};
 }
 
-/// Writes the modules, and links the jar, so that no path of the user has to pass through Java's
-/// lists of paths.
+/// Writes the modules, and symlinks the jar so that no user-supplied path appears in the classpath.
 OrExit<void> prepare(const ScratchDirectory& scratch, const TlcLines& lines,
                      const TlcFiles& files) {
   std::error_code error;
@@ -73,7 +72,8 @@ OrExit<std::string> run_tlc(const TlcLines& lines, const TlcFiles& files) {
   if (const auto prepared = prepare(scratch, lines, files); !prepared) {
     return std::unexpected(prepared.error());
   }
-  // The trace has one behaviour, so more workers would only wait. It ends in a deadlock.
+  // A trace is a single behaviour, so one worker suffices. -deadlock stops TLC from reporting its
+  // end as a deadlock.
   const std::vector<std::string> words{java,
                                        "-XX:+UseSerialGC",
                                        "-Duser.home=" + scratch.file(""),

@@ -19,8 +19,8 @@ struct TlcFiles {
 /// prints why.
 OrExit<std::string> run_tlc(const TlcLines& lines, const TlcFiles& files);
 
-/// The line that TLC refused, as the module reports it. Without a sentence: it accepted all of
-/// them. Nothing: TLC failed.
+/// Extracts the rejected line from TLC's output. An empty message means that all lines were
+/// accepted; nullopt means that TLC failed.
 std::optional<WrongLine> tlc_report(std::string_view printed);
 /// The first error in what TLC printed.
 std::string tlc_error(std::string_view printed);
