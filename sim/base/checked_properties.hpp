@@ -1,7 +1,7 @@
-// Which properties a run has checked, and why it has not checked the others.
+// Records which properties a run checked, and why it skipped the others.
 //
-// A check says so where it makes its comparison, and names a skip reason where it leaves one out. A
-// property counts as checked if that happened once. sim/check/outcomes.hpp reports the result.
+// A checker calls `note()` when it evaluates a property and `skip()` when it cannot. One evaluation
+// is enough to count as checked. sim/check/outcomes.hpp reports the result.
 #pragma once
 
 #include <algorithm>
@@ -17,7 +17,7 @@
 
 namespace snowflk::sim {
 
-/// The name of a counted property. Another name does not compile.
+/// Identifies a property in `kCountedProperties` by name. An unknown name does not compile.
 struct Property {
   consteval Property(const char* name)  // NOLINT(google-explicit-constructor)
       : index(static_cast<std::size_t>(
@@ -31,7 +31,7 @@ struct Property {
 class CheckedProperties {
  public:
   void note(Property property) { outcomes_[property.index] = kJudged; }
-  /// The first reason counts. The result lets a check return in the same statement.
+  /// Keeps only the first skip reason. Returns nullopt so that a checker can `return skip(...)`.
   std::nullopt_t skip(Property property, SkipReason why) {
     const u32 declared = kCountedProperties[property.index]->counted.skip_reasons;
     SNOWFLK_ASSERT(
@@ -39,12 +39,12 @@ class CheckedProperties {
     if (outcomes_[property.index] == 0) outcomes_[property.index] = static_cast<u8>(why);
     return std::nullopt;
   }
-  /// Nothing: it was checked.
+  /// Returns nullopt if the property was checked.
   [[nodiscard]] std::optional<SkipReason> skip_reason_at(std::size_t index) const {
     return outcomes_[index] == kJudged ? std::nullopt : std::optional{SkipReason{outcomes_[index]}};
   }
 
-  /// The work of probes on copies, in the unit of work_of().
+  /// Accounts for the cost of probes that run on copies, in the unit of `work_of()`.
   void add_work(u64 work) { work_ += work; }
   [[nodiscard]] u64 work() const { return work_; }
 

@@ -5,7 +5,7 @@
 
 namespace snowflk::sim {
 
-/// The base of an interface whose objects are copied only by their own class.
+/// Base class for interfaces. The protected copy constructor prevents slicing.
 class Polymorphic {
  public:
   Polymorphic& operator=(const Polymorphic&) = delete;
@@ -34,7 +34,7 @@ class Cloned {
   T* operator->() { return value_.get(); }
   const T* operator->() const { return value_.get(); }
 
-  /// For sim/state/walk.hpp.
+  /// Exposes the pointee to state hashing and dumps (sim/state/walk.hpp).
   void walk(auto& visitor) const { value_->walk(visitor); }
 
  private:

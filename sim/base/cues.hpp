@@ -1,6 +1,6 @@
-// A cue is anything that a step shows: an event, the node's phase, its part in a change of the
-// members, a kind of frame that it sends, a kind of disk operation on a kind of file. The cues
-// follow from the core's types, so a new one needs no change here.
+// Triggers for targeted faults. A trigger is an observable feature of a node step: an event, the
+// node's phase, its role in a membership change, the type of a sent frame, or a disk operation on a
+// kind of file. Trigger ids are derived from the core's types, so new types need no change here.
 #pragma once
 
 #include "core/node/api/boundary.hpp"
@@ -10,7 +10,7 @@
 
 namespace snowflk::sim {
 
-/// Events have a group for each module, and disk operations one for each action.
+/// `event` starts a range with one group per module, `operation` one with a group per disk action.
 enum class CueGroup : u8 { phase, change, frame, read, event, operation = event + 8 };
 constexpr std::size_t cue_of(CueGroup group, std::size_t within, std::size_t part = 0) {
   constexpr std::size_t kGroups = 24;
@@ -30,14 +30,14 @@ inline std::size_t kind_of_file(const bitcask::DiskAction& action) {
       action);
 }
 
-/// Whether the node leads, whether it votes, and which half of the change it is in.
+/// Encodes three bits: the node is leader, it is a voter, and the configuration is joint.
 inline std::size_t part_in_change(NodeId node, const raft::Raft& raft) {
   const raft::Configuration& members = raft.configuration();
   return (raft.role() == raft::Role::leader ? 1U : 0U) + (members.votes(node) ? 2U : 0U) +
          (members.is_joint() ? 4U : 0U);
 }
 
-/// Calls shows(number) for each cue of a step. `raft` may be null.
+/// Invokes the callback with the id of each trigger in a step. `raft` may be null.
 template <class Shows>
 void for_each_cue(NodeId node, node::Phase phase, const raft::Raft* raft,
                   const node::Effects& effects, Shows shows) {

@@ -1,8 +1,8 @@
-// The classes of random faults: how often they happen, whom they hit, how long they last.
+// The classes of random faults, with their frequency, targets and duration.
 //
 // To add a class, add an option with its field and an enumerator with its row here, and a
 // FaultEffect to sim/faults or to a system. Scenarios, reports, fault coverage and the shrinker
-// read these lists. Only a new generator version may draw the new class (sim/swarm/table.cpp).
+// read these lists. Only a new generator version may enable the new class (sim/swarm/table.cpp).
 #pragma once
 
 #include <array>
@@ -14,11 +14,11 @@
 
 namespace snowflk::sim {
 
-/// How often random faults happen, and how long they last. An interval of zero switches its class
-/// off; any other is at least a millisecond. Times are drawn around the mean.
+/// Mean intervals and durations of random faults. An interval of zero disables its fault class; any
+/// other interval must be at least a millisecond.
 struct FaultOptions {
   static constexpr std::string_view kName = "faults";
-  Duration process_crash_every;  // as kill -9 does: the page cache stays
+  Duration process_crash_every;  // like kill -9: the page cache survives
   Duration machine_crash_every;  // power fails: what was not synced may be lost
   Duration power_cut_every;
   Duration down_mean = milliseconds(500);
@@ -26,7 +26,7 @@ struct FaultOptions {
   Duration pause_mean = milliseconds(300);
   Duration partition_every;
   Duration one_way_every;
-  Duration client_cut_every;  // what clients sent meanwhile arrives later
+  Duration client_cut_every;  // client requests are delayed until the partition heals
   Duration jam_every;
   Duration cut_mean = milliseconds(800);
   Duration reset_every;
@@ -38,13 +38,13 @@ struct FaultOptions {
   Duration disk_full_mean = milliseconds(1500);
   Duration rot_every;
   u32 rot_nodes_max = 0;
-  // Since generator version 2. Those that damage disks hit only the nodes that rot may hit. When
-  // faults stop, all of this damage but wipes is undone.
+  // Since generator version 2. Disk corruption is confined to the `rot_nodes_max` eligible nodes.
+  // These disk faults, except wipes, are undone when faults are healed.
   Duration shape_every;
   Duration swizzle_every;
   Duration drift_change_every;
   Duration effect_crash_every;
-  Duration bad_sector_every;  // may hit any node, for the disk reports the error
+  Duration bad_sector_every;  // may hit any node, because the error is not silent
   Duration stale_read_every;
   Duration misdirected_read_every;
   Duration misdirected_write_every;
@@ -78,7 +78,7 @@ struct FaultOptions {
   u32 lost_ids_ppm = 0;
   u32 left_out_stalled_ppm = 0;
   Duration mistake_every;
-  // Since version 9. These hit only the nodes that rot may hit
+  // Since version 9. Confined to the `rot_nodes_max` nodes that are eligible for corruption
   // (sim/systems/full/faults/tampering.hpp).
   Duration roll_back_every;
   Duration diverge_every;
@@ -96,156 +96,152 @@ struct FaultOptions {
   static constexpr auto fields() {
     return field_list(
         Field{"process_crash_every_ns", &FaultOptions::process_crash_every,
-              "Mean time between two crashes of a node's process"},
+              "Mean time between process crashes of each node"},
         Field{"machine_crash_every_ns", &FaultOptions::machine_crash_every,
-              "Mean time between two crashes of a node's machine"},
+              "Mean time between power failures of each node"},
         Field{"power_cut_every_ns", &FaultOptions::power_cut_every,
-              "Mean time between two power cuts of all nodes at once"},
+              "Mean time between power failures of all nodes at once"},
         Field{"down_mean_ns", &FaultOptions::down_mean, "How long a crashed node is down"},
         Field{"pause_every_ns", &FaultOptions::pause_every,
-              "Mean time between two pauses of a node"},
+              "Mean time between process pauses of each node"},
         Field{"pause_mean_ns", &FaultOptions::pause_mean, "How long a pause lasts"},
-        Field{"partition_every_ns", &FaultOptions::partition_every,
-              "Mean time between two partitions"},
+        Field{"partition_every_ns", &FaultOptions::partition_every, "Mean time between partitions"},
         Field{"one_way_every_ns", &FaultOptions::one_way_every,
-              "Mean time between two cuts of one direction"},
+              "Mean time between one-way partitions"},
         Field{"jam_every_ns", &FaultOptions::jam_every,
-              "Mean time between two jams: a link holds messages and releases them later"},
+              "Mean time between link jams: a link buffers messages and delivers them later"},
         Field{"client_cut_every_ns", &FaultOptions::client_cut_every,
-              "Mean time between two cuts of a node from all its clients"},
-        Field{"cut_mean_ns", &FaultOptions::cut_mean, "How long partitions, cuts and jams last"},
+              "Mean time between partitions that separate a node from its clients"},
+        Field{"cut_mean_ns", &FaultOptions::cut_mean, "Mean duration of partitions and link jams"},
         Field{"reset_every_ns", &FaultOptions::reset_every,
-              "Mean time between two breaks of a stream"},
+              "Mean time between resets of a peer or client connection"},
         Field{"clock_jump_every_ns", &FaultOptions::clock_jump_every,
-              "Mean time between two jumps of a wall clock"},
-        Field{
-            "clock_leap_ns", &FaultOptions::clock_leap,
-            "A wall clock jumps ahead by this much, and back with the next jump; 0: by up to 10 s"},
+              "Mean time between wall clock jumps of each node"},
+        Field{"clock_leap_ns", &FaultOptions::clock_leap,
+              "Size of a forward wall clock jump, which the next jump undoes; 0: random jumps of "
+              "up to 10 s"},
         Field{"stall_every_ns", &FaultOptions::stall_every,
-              "Mean time between two stalls of a disk"},
+              "Mean time between stalls of each disk"},
         Field{"stall_mean_ns", &FaultOptions::stall_mean, "How long a stall lasts"},
         Field{"disk_full_every_ns", &FaultOptions::disk_full_every,
-              "Mean time between two shortages of space on a disk"},
+              "Mean time between out-of-space periods of each disk"},
         Field{"disk_full_mean_ns", &FaultOptions::disk_full_mean, "How long a disk stays full"},
         Field{"rot_every_ns", &FaultOptions::rot_every,
-              "Mean time between two flipped bits on a platter"},
+              "Mean time between bit flips in durable data (bit rot)"},
         Field{"rot_nodes_max", &FaultOptions::rot_nodes_max,
-              "The largest number of nodes with damaged disks, by rot or otherwise"},
+              "Maximum number of nodes whose disks may be corrupted or lose data"},
         Field{"shape_every_ns", &FaultOptions::shape_every,
-              "Mean time between two shapes of the network: a bridge, a ring, a node with one "
-              "friend"},
+              "Mean time between partial partitions: a bridge, a ring, or a node that reaches only "
+              "one peer"},
         Field{"swizzle_every_ns", &FaultOptions::swizzle_every,
-              "Mean time between two swizzles: nodes are cut off one by one, and joined in another "
-              "order"},
+              "Mean time between swizzles: nodes are isolated one by one, then reconnected in "
+              "random order"},
         Field{"drift_change_every_ns", &FaultOptions::drift_change_every,
-              "Mean time between two changes of the rate of a node's clock"},
+              "Mean time between changes of each node's clock drift"},
         Field{"effect_crash_every_ns", &FaultOptions::effect_crash_every,
-              "Mean time between two crashes of a node right before or after one of its effects, "
-              "such as a sync or a message"},
+              "Mean time between crashes placed right before or after an I/O action, such as a "
+              "sync or a message send"},
         Field{"bad_sector_every_ns", &FaultOptions::bad_sector_every,
-              "Mean time between two sectors on a node's disk that become unreadable"},
+              "Mean time between new unreadable sectors on each disk"},
         Field{"stale_read_every_ns", &FaultOptions::stale_read_every,
-              "Mean time between two stale reads: a page of a segment reads as it was before its "
-              "last write"},
+              "Mean time between stale reads: a page of a segment reads as it was before its last "
+              "write"},
         Field{"misdirected_read_every_ns", &FaultOptions::misdirected_read_every,
-              "Mean time between two misdirected reads: a page of a segment reads as another page"},
+              "Mean time between misdirected reads: a page of a segment reads as another page"},
         Field{"misdirected_write_every_ns", &FaultOptions::misdirected_write_every,
-              "Mean time between two misdirected writes: the bytes of a page of a segment went to "
+              "Mean time between misdirected writes: the bytes of a page of a segment went to "
               "another page"},
         Field{"lost_file_every_ns", &FaultOptions::lost_file_every,
-              "Mean time between two power cuts in which a file is lost"},
+              "Mean time between power failures that lose a durable file"},
         Field{"wipe_every_ns", &FaultOptions::wipe_every,
-              "Mean time between two wipes of a node's directory"},
+              "Mean time between losses of a node's entire data directory"},
         Field{"coup_every_ns", &FaultOptions::coup_every,
-              "Mean time between two coups: the leader is cut off, and when it is back, its "
-              "successor is cut off"},
+              "Mean time between forced leader changes: the leader is partitioned away, and once "
+              "it has rejoined, so is its successor"},
         Field{"relapse_every_ns", &FaultOptions::relapse_every,
-              "Mean time between two relapses: a node crashes, is back at once, and crashes again"},
+              "Mean time between crash loops: a node crashes, restarts at once, and crashes again"},
         Field{"relapse_mean_ns", &FaultOptions::relapse_mean,
-              "How long a relapsing node is up between two crashes"},
+              "Mean uptime between the crashes of a crash loop"},
         Field{"lost_vote_every_ns", &FaultOptions::lost_vote_every,
-              "Mean time between two lost votes: power fails after a vote, and both copies of it "
-              "are lost"},
-        Field{
-            "left_out_max", &FaultOptions::left_out_max,
-            "The largest number of nodes that stay in a fault for good when the others are healed"},
+              "Mean time between power failures that destroy both on-disk copies of a vote just "
+              "cast"},
+        Field{"left_out_max", &FaultOptions::left_out_max,
+              "Maximum number of nodes that stay faulty after all other faults are healed"},
         Field{"bad_sector_meta_ppm", &FaultOptions::bad_sector_meta_ppm,
               "Share of the bad sectors that lie in the metadata"},
         Field{"lost_vote_unreadable_ppm", &FaultOptions::lost_vote_unreadable_ppm,
-              "Share of the lost votes whose sectors are unreadable until disks are healed; the "
-              "others rot"},
+              "Share of lost votes whose sectors are unreadable until faults are healed; the rest "
+              "are silently corrupted"},
         Field{"upgrade_every_ns", &FaultOptions::upgrade_every,
-              "Mean time between two upgrades or downgrades: a node restarts in another version"},
+              "Mean time between upgrades or downgrades: a node restarts in another version"},
         Field{"upgrade_ahead_max", &FaultOptions::upgrade_ahead_max,
               "How many releases a node may be ahead of node.release; with 2, some nodes cannot "
               "talk to each other"},
-        Field{
-            "kind_loss_every_ns", &FaultOptions::kind_loss_every,
-            "Mean time between two losses of one kind: for a while, links lose all messages of one "
-            "kind, such as votes, and no others"},
-        Field{
-            "stale_last_ppm", &FaultOptions::stale_last_ppm,
-            "Share of the stale reads that hit the page that was written last, on a node that was "
-            "idle for a second"},
+        Field{"kind_loss_every_ns", &FaultOptions::kind_loss_every,
+              "Mean time between periods in which links drop all messages of one type, such as "
+              "RequestVote"},
+        Field{"stale_last_ppm", &FaultOptions::stale_last_ppm,
+              "Share of the stale reads that hit the page that was written last, on a node that "
+              "was idle for a second"},
         Field{"stale_once", &FaultOptions::stale_once,
               "All stale pages are stale for one read only; otherwise half of them are"},
         Field{"rot_spares_metadata", &FaultOptions::rot_spares_metadata,
-              "No bit flips in the files with votes and ids, which no peer can repair"},
+              "Do not flip bits in the files that store votes and directory ids, which peers "
+              "cannot repair"},
         Field{"wrong_start_ppm", &FaultOptions::wrong_start_ppm,
               "Share of the wiped nodes that are started with --bootstrap, as if they were new"},
         Field{"stop_every_ns", &FaultOptions::stop_every,
-              "Mean time between two clean stops of a node, which starts again"},
+              "Mean time between graceful restarts of each node"},
         Field{"stop_one_by_one", &FaultOptions::stop_one_by_one,
               "A node is stopped only while all nodes follow one leader, as in a rolling restart"},
         Field{"wrong_members_ppm", &FaultOptions::wrong_members_ppm,
-              "Share of the restarts that first name other members than the cluster has"},
+              "Share of restarts that are first attempted with a wrong member list"},
         Field{"recent_pages_ppm", &FaultOptions::recent_pages_ppm,
               "Share of the stale and misdirected reads that hit one of the last pages of the log"},
         Field{"relapse_power_ppm", &FaultOptions::relapse_power_ppm,
-              "Share of the crashes of a relapse in which power fails; with 0, each relapse has "
-              "crashes of one kind"},
+              "Share of the crashes in a crash loop that are power failures; 0: all crashes of one "
+              "loop are of the same kind"},
         Field{"lost_vote_file_ppm", &FaultOptions::lost_vote_file_ppm,
-              "Share of the lost votes of which one copy is lost with its whole file"},
+              "Share of lost votes in which the entire file of one copy is lost"},
         Field{"lost_ids_ppm", &FaultOptions::lost_ids_ppm,
-              "Share of the lost files that hold the ids of the members' directories"},
+              "Share of file losses that hit a file with the members' directory ids"},
         Field{"left_out_stalled_ppm", &FaultOptions::left_out_stalled_ppm,
-              "Share of the nodes left out of the healing whose disks stall; the others have a "
-              "drawn fault"},
+              "Share of permanently faulty nodes that get a stalled disk; the rest get a random "
+              "fault"},
         Field{"mistake_every_ns", &FaultOptions::mistake_every,
-              "Mean time between two mistakes of an operator, who orders the replacement of a "
-              "healthy member"},
+              "Mean time between operator errors that request the replacement of a healthy member"},
         Field{"roll_back_every_ns", &FaultOptions::roll_back_every,
-              "Mean time between two steps of an operator who copies a follower's directory, later "
-              "sets it back to that copy, and admits it again. With other faults the copy may go "
-              "unnoticed, and then any check can fail"},
+              "Mean time between the steps of a rollback: an operator copies a follower's data "
+              "directory, later restores that stale copy, and readmits the node. Combined with "
+              "other faults, a rollback may go undetected and fail any check"},
         Field{"diverge_every_ns", &FaultOptions::diverge_every,
-              "Mean time between two silent changes of a node's state"},
+              "Mean time between silent corruptions of a node's state machine"},
         Field{"lane_stall_every_ns", &FaultOptions::lane_stall_every,
-              "Mean time between two stalls of a disk's reads, or of one of its two lanes; the "
-              "rest goes on"},
+              "Mean time between stalls of a single disk queue: reads, log writes or background "
+              "writes"},
         Field{"io_error_every_ns", &FaultOptions::io_error_every,
-              "Mean time between two errors of a disk: its next operation of some kind fails, or "
-              "several reads of one place do"},
+              "Mean time between I/O errors: the next disk operation of a random kind fails, or "
+              "several reads of one location fail"},
         Field{"command_every_ns", &FaultOptions::command_every,
-              "Mean time between two commands of an operator, each of any kind and at any moment"},
-        Field{
-            "aimed_every_ns", &FaultOptions::aimed_every,
-            "Mean time between two faults, of any class, that are made ready. Each then waits for "
-            "a rare event of a node, so a quiet cluster gets few"},
+              "Mean time between random admin commands"},
+        Field{"aimed_every_ns", &FaultOptions::aimed_every,
+              "Mean time between arming targeted faults of any class. An armed fault fires at a "
+              "rare node event, so an idle cluster gets few"},
         Field{"spares_new_cluster", &FaultOptions::spares_new_cluster,
-              "No disk is damaged, and no node is left out, until the cluster has begun and uses "
-              "its version: it needs all nodes for that"},
+              "Inject no disk corruption or permanent fault until the cluster has bootstrapped and "
+              "activated its protocol version, which needs all nodes"},
         Field{"change_every_ns", &FaultOptions::change_every,
-              "Mean time between two commands that add, promote or remove members"},
+              "Mean time between membership changes (add, promote or remove)"},
         Field{"transfer_every_ns", &FaultOptions::transfer_every,
-              "Mean time between two commands that let the leader hand over"},
-        Field{"damaged_range_every_ns", &FaultOptions::damaged_range_every,
-              "Mean time between two power cuts after which a range of a file is zeroed, stale or "
-              "cut off"});
+              "Mean time between leadership transfers"},
+        Field{
+            "damaged_range_every_ns", &FaultOptions::damaged_range_every,
+            "Mean time between power failures that leave a file range zeroed, stale or truncated"});
   }
 };
 
-/// The number of a class keys its random streams, so a new class comes last.
+/// The enumerator's value seeds the random streams of its class, so append new classes at the end.
+/// `FaultOptions::fields()` describes each class.
 enum class FaultClass : u8 {
   process_crash,
   machine_crash,
@@ -288,23 +284,23 @@ enum class FaultClass : u8 {
   damaged_range,
 };
 
-/// Whom the faults of a class hit. Half of those with `one_node` or `each_node` are aimed at the
-/// leader.
+/// What a fault class targets. With `one_node` and `each_node`, half of the faults go to the leader
+/// and the rest to a random node.
 enum class Hits : u8 {
   cluster,          // links between nodes, or all nodes
-  one_node,         // a node; the interval is that of the cluster
-  each_node,        // a node; the interval is that of each node
-  each_node_alike,  // likewise, but the leader no more often than others
-  damaged_node,     // one of those whose disks may be damaged
+  one_node,         // one node; the interval is cluster-wide
+  each_node,        // one node; the interval is per node
+  each_node_alike,  // like `each_node`, without a bias towards the leader
+  damaged_node,     // a node that is eligible for disk corruption
 };
 
 struct FaultRow {
   FaultClass kind = FaultClass::process_crash;
   Duration FaultOptions::* every = nullptr;
   Hits hits = Hits::cluster;
-  Duration FaultOptions::* lasts = nullptr;  // the mean length; null: none, or drawn otherwise
-  /// Its weight among the aimed faults, even where the class is off. Only a class that is within
-  /// the bounds of every world has one. Any other class has the weight 1 where it is on.
+  Duration FaultOptions::* lasts = nullptr;  // mean duration; null if it has no such option
+  /// Selection weight for targeted faults, which applies even if the class is disabled. Nonzero
+  /// only for classes that every world must tolerate. Other classes have weight 1 when enabled.
   u32 aimed = 0;
 };
 
@@ -364,7 +360,7 @@ static_assert(
       }
       return true;
     }(),
-    "a row stands at the number of its class");
+    "kFaultRows must be in the order of FaultClass");
 
 /// The name of its option without "_every_ns".
 constexpr std::string_view name_of(FaultClass kind) {

@@ -1,4 +1,4 @@
-// Kinds of faults, for records and for the code that causes the faults.
+// Fault enumerations shared by event records and fault injection.
 #pragma once
 
 #include <string_view>
@@ -8,7 +8,7 @@
 
 namespace snowflk::sim {
 
-/// What a network can be cut into, beyond halves and single nodes (sim/network/network_shapes.hpp).
+/// Topologies of partial network partitions (sim/network/network_shapes.hpp).
 enum class NetworkShape : u8 {
   bridge,      // two halves that do not see each other, and one node that sees both
   ring,        // each node sees its two neighbours
@@ -17,12 +17,12 @@ enum class NetworkShape : u8 {
 inline constexpr unsigned kShapeCount = 3;
 SNOWFLK_NAMES(NetworkShape, bridge, ring, one_friend);
 
-/// How a place of a disk differs from what was written there (sim/disk/sector_faults.hpp).
+/// Ways in which a disk sector can fail (sim/disk/sector_faults.hpp).
 SNOWFLK_ENUM(SectorFaultKind,
              bad_sector,        // a latent sector error: reads fail until it is written again
-             stale_read,        // the place reads as before its last write
-             misdirected_read,  // the place reads as another one
-             misdirected_write  // what was written there went to another place
+             stale_read,        // reads return the data from before the last write
+             misdirected_read,  // reads return the data of another location
+             misdirected_write  // the last write went to another location
 );
 
 /// What happens to a contiguous range of a file (sim/disk/disk_ranges.cpp).
@@ -31,10 +31,10 @@ SNOWFLK_ENUM(RangeFault, zeroed,
              truncated  // the file ends where the range begins
 );
 
-/// The fault in which a node stays for good when the others are healed.
+/// A permanent node fault, which persists after all other faults are healed.
 enum class LastingFault : u8 {
   none,
-  down,          // its process has ended, and nobody starts it
+  down,          // the process has exited and is never restarted
   isolated,      // no message passes between it and its peers
   deaf,          // it gets no message from its peers
   mute,          // its peers get no message from it
@@ -44,7 +44,7 @@ enum class LastingFault : u8 {
 };
 inline constexpr unsigned kLastingFaultCount = 7;  // without `none`
 SNOWFLK_NAMES(LastingFault, none, down, isolated, deaf, mute, frozen, disk_full, disk_stalled);
-/// What a sentence says of the node: "n3 is down for good".
+/// Describes the fault as a verb phrase that follows a node name.
 constexpr std::string_view phrase_of(LastingFault fault) {
   switch (fault) {
     case LastingFault::none: return "takes part";

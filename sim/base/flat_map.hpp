@@ -37,7 +37,7 @@ class FlatMap {
   }
   [[nodiscard]] T& at(const Key& key) { return const_cast<T&>(std::as_const(*this).at(key)); }
 
-  /// Returns the row of `key`, and whether it is new.
+  /// Returns an iterator to the entry for `key`, and whether it was inserted.
   std::pair<typename Rows::iterator, bool> try_emplace(const Key& key, T value) {
     const auto row = begin() + rows_before(key);
     if (row != end() && row->first == key) return {row, false};

@@ -1,4 +1,4 @@
-// Reads the frames that leave a node, for checks that do not trust the node's events.
+// Parses sent frames, so that checkers need not trust the events that a node reports.
 #pragma once
 
 #include <optional>
@@ -24,7 +24,7 @@ inline ClusterId peek_cluster(Bytes bytes) {
   return ClusterId{load_le64(bytes.data() + kClusterOffset)};
 }
 
-/// The checksum that belongs in the frame's header.
+/// Computes the checksum that the frame header should contain.
 inline u32 right_checksum(Bytes frame) {
   return crc32c(frame.subspan(wire::kFrameHeaderBytes), crc32c(frame.first(wire::kFrameCrcOffset)));
 }

@@ -8,7 +8,7 @@ namespace snowflk::sim {
 namespace {
 
 constexpr std::size_t kChunkBytes = 16 << 10;
-constexpr unsigned kChunkShift = 36;  // An offset has the number of its chunk above these bits.
+constexpr unsigned kChunkShift = 36;  // An offset's higher bits hold the chunk index.
 
 u32 load_size(const char* at) {
   u32 size = 0;
@@ -76,7 +76,7 @@ void History::complete(OperationId id, Instant at, Outcome outcome, std::string_
 }
 
 void History::rewrite(OperationId id, u32 words, const Operation& end) {
-  const Operation ending = end;  // It may be the operation itself.
+  const Operation ending = end;  // Copied because `end` may alias the operation.
   Operation& operation = operations_[id.value];
   SNOWFLK_ASSERT(words < operation.word_count);
   for (; words > 0; --words) {

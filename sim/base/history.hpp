@@ -1,11 +1,11 @@
-// The operations of clients and their replies, in order. Linearizability is checked on this record.
+// The client history: all operations and replies, in order. It is the input of the linearizability
+// checker.
 //
-// Owns the bytes of all words and replies in chunks that copies share once they are full, so a
-// history is a value: cheap to copy, compare and append to. Order is by event number (an invocation
-// and a return are an event each), never by time: two events at one instant still have an order.
-// Times are for people.
+// Arguments ("words") and replies are stored in chunks. Copies share full chunks, so a history is
+// cheap to copy. Invocations and returns are ordered by event number, so simultaneous events still
+// have an order. Timestamps are only for display.
 //
-// A reply is kept as RESP2 writes it ("$1\r\nx\r\n"): one canonical text for equal replies.
+// Replies are stored in RESP2 ("$1\r\nx\r\n"), so equal replies have equal bytes.
 #pragma once
 
 #include <memory>
@@ -25,7 +25,7 @@ namespace snowflk::sim {
 /// effect at any time after its invocation, or never.
 SNOWFLK_ENUM(Outcome, pending, ok, failed, unknown);
 
-/// Names one operation of a history: its place in the order of invocations, from 0.
+/// The zero-based index of an operation, in invocation order.
 struct OperationId {
   static constexpr bool kScalar = true;
   u32 value = 0;
@@ -34,19 +34,19 @@ struct OperationId {
 
 inline constexpr u64 kNoEvent = UINT64_MAX;
 
-/// A process has one operation at a time. So a client that sends several commands at once uses one
-/// process per command: its own number, that number plus kProcessStep, and so on.
+/// As in Jepsen, a process has at most one outstanding operation. A pipelining client therefore
+/// uses one process id per command: its client id, that id plus `kProcessStep`, and so on.
 inline constexpr u64 kProcessStep = 1'000'000;
 
 struct Operation {
   u64 process = 0;
   Instant invoked_at;  // simulated or recorded time
   Instant returned_at = kNever;
-  u64 invoked_event = 0;          // its place among all events of the history
-  u64 returned_event = kNoEvent;  // of ok and failed only: an unknown outcome never returns
+  u64 invoked_event = 0;          // index among all events of the history
+  u64 returned_event = kNoEvent;  // set only if the outcome is ok or failed
   u64 words_offset = 0;
   u64 reply_offset = 0;
-  u64 payload_hash = 0;  // of the command that the words encode to; 0: not known
+  u64 payload_hash = 0;  // hash of the encoded command; 0 if unknown
   u32 word_count = 0;
   u32 reply_size = 0;
   Outcome outcome = Outcome::pending;
@@ -62,22 +62,22 @@ class History {
   void complete(OperationId id, Instant at, Outcome outcome, std::string_view reply);
 
   void set_payload_hash(OperationId id, u64 hash) { operations_[id.value].payload_hash = hash; }
-  /// Lets an operation lose its first `words`, and end as `end` does.
+  /// Drops the first `words` arguments of an operation, and copies the result of `end` into it.
   void rewrite(OperationId id, u32 words, const Operation& end);
 
   /// In the order of invocation. What is still pending counts as unknown.
   [[nodiscard]] std::span<const Operation> operations() const { return operations_; }
   [[nodiscard]] const Operation& operation(OperationId id) const { return operations_[id.value]; }
-  /// How many events there are so far: the number of the next one.
+  /// The number of events so far, which is also the index of the next event.
   [[nodiscard]] u64 events() const { return events_; }
   /// Borrowed until the next non-const call. REQUIRES: at < operation.word_count.
   [[nodiscard]] std::string_view word(const Operation& operation, u32 at) const;
-  /// All words, into `out` (cleared first), borrowed likewise.
+  /// Replaces `out` with all arguments. The views are valid until the next non-const call.
   void words(const Operation& operation, std::vector<std::string_view>& out) const;
   [[nodiscard]] std::string_view reply(const Operation& operation) const;
 
  private:
-  /// Returns the offset of the next `bytes`, which stay in one chunk.
+  /// Ensures that `bytes` more bytes fit in the current chunk, and returns their offset.
   u64 make_room(std::size_t bytes);
   [[nodiscard]] const char* bytes_at(u64 offset) const;
 

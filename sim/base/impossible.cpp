@@ -20,7 +20,7 @@ bool claim_the_term(const Raft& raft, wire::Sender sender, std::vector<std::byte
   return true;
 }
 
-/// A leader of the next term has another entry in place of the last committed one.
+/// An AppendEntries for the next term that would overwrite the last committed entry.
 bool replace_committed(const Raft& raft, wire::Sender sender, std::vector<std::byte>& frame) {
   const LogIndex last = raft.commit_index();
   if (last <= raft.log().first_index()) return false;
@@ -74,7 +74,7 @@ bool write_impossible(Impossible kind, const node::Node& hearer, NodeId from, By
                                    std::min(wire::frame_minor(sent).value_or(0),
                                             hearer.options().version) >= wire::Directories::kSince;
   if (awaits_introduction && contradiction_in(kind)) return false;  // It ignores the frame.
-  // A node without room for entries ignores them, so it would not see the contradiction.
+  // A node that is out of space ignores new entries, so it would not detect the conflict.
   const bool needs_room = kind == Impossible::lacks_a_committed_entry;
   if (needs_room && (hearer.is_full() || !hearer.store().can_append(0))) return false;
   return write_impossible(kind, hearer.raft(), hearer.options().version, from, sent, frame);

@@ -1,7 +1,7 @@
-// Messages that no correct node sends: their sender has a bug, or has lost what it had stored.
+// Forges messages that violate the protocol, as a buggy node or one that lost its state might send.
 //
-// The node that gets one must refuse it, and so nothing else may follow from it. The check
-// `contradictions` says so for each.
+// The receiver must reject such a message without acting on it. The `contradictions` checker
+// verifies this.
 #pragma once
 
 #include <array>
@@ -21,13 +21,13 @@ namespace snowflk::sim {
 
 enum class Impossible : u8 {
   none,
-  second_leader_of_a_term,  // from here on as in raft::Contradiction
+  second_leader_of_a_term,  // this and the next three mirror raft::Contradiction
   lacks_a_committed_entry,
   answers_what_was_not_asked,
   leaps_in_terms,
-  distant_version,  // two minor versions ahead of the node that gets it
+  distant_version,  // two protocol versions ahead of the receiver
 };
-inline constexpr u64 kImpossibleKinds = 5;  // `none` is no kind
+inline constexpr u64 kImpossibleKinds = 5;  // excluding `none`
 SNOWFLK_NAMES(Impossible, none, second_leader_of_a_term, lacks_a_committed_entry,
               answers_what_was_not_asked, leaps_in_terms, distant_version);
 /// The names, without `none`.
@@ -37,14 +37,14 @@ inline constexpr auto kImpossibleWords = [] {
   return words;
 }();
 
-/// Why Raft refuses the message; nothing: the frame is refused before Raft sees it.
+/// The reason for which Raft must reject the message, or nullopt if it never reaches Raft.
 std::optional<raft::Contradiction> contradiction_in(Impossible kind);
 
-/// Writes an impossible message to `frame`, in place of `sent`, which `from` has sent to `hearer`.
-/// False: no message of this kind can be made for the current state of `hearer`.
+/// Writes a forged replacement for `sent` into `frame`. Returns false if the receiver's current
+/// state allows no forged message of this kind.
 bool write_impossible(Impossible kind, const node::Node& hearer, NodeId from, Bytes sent,
                       std::vector<std::byte>& frame);
-/// The same for a Raft that has room for any entry. `own`: its version of the wire.
+/// Overload for a Raft without storage limits. `own` is the receiver's protocol version.
 bool write_impossible(Impossible kind, const raft::Raft* raft, u16 own, NodeId from, Bytes sent,
                       std::vector<std::byte>& frame);
 

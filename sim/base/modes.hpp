@@ -25,7 +25,7 @@ inline constexpr auto kModeRows = std::to_array<ModeRow>({
     {"protocol", raft_only_system, 11, "Raft alone, without files"},
 });
 
-/// The index of a row. Any further row draws its worlds as `protocol` does, and needs no name here.
+/// Index into `kModeRows`. Additional rows need no enumerator and use the `protocol` generator.
 enum class Mode : u8 { lite, swarm, beyond, protocol };
 
 constexpr const ModeRow& row_of(Mode mode) { return kModeRows[static_cast<std::size_t>(mode)]; }

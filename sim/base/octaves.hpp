@@ -1,6 +1,6 @@
-// How the swarm draws a strength, evenly over octaves, and whether a class of faults is on.
+// Log-uniform sampling for the world generator.
 //
-// Frozen since the first generator version: a change would change what old seeds draw.
+// Do not change these functions: existing seeds would generate different worlds.
 #pragma once
 
 #include <algorithm>
@@ -9,7 +9,8 @@
 
 namespace snowflk::sim {
 
-/// A number in [low, high], its octave drawn first. REQUIRES: 0 < low <= high.
+/// Returns an approximately log-uniform number in [low, high]: picks a range [x, 2x) uniformly,
+/// then a number within it. REQUIRES: 0 < low <= high.
 inline u64 octaves(Prng& prng, u64 low, u64 high) {
   u64 octave_count = 1;
   while (low << octave_count <= high) octave_count += 1;
@@ -23,7 +24,8 @@ inline Duration octaves(Prng& prng, Duration low, Duration high) {
   return Duration{static_cast<i64>(drawn)};
 }
 
-// A class that is off makes its draws too, so that later draws stay as they are.
+// Returns a sample with probability `share`, else zero. Always samples, so that later random
+// numbers do not depend on the outcome.
 inline Duration maybe_every(Prng& prng, Duration low, Duration high, Ratio share = {1, 2}) {
   const bool on = prng.chance(share);
   const Duration drawn = octaves(prng, low, high);

@@ -26,9 +26,9 @@ std::optional<std::string> invalid_network(const NetworkOptions& network) {
   if (network.late_answer_delay < Duration{0}) return "the mean delay of late answers is negative";
   if (network.late_answer_delay > seconds(60)) return "late answers take more than 60 seconds";
   if (network.impossible_ppm > kMillion) return "impossible_ppm is more than a million";
-  if (network.delay_min < Duration{0}) return "the least delay is negative";
+  if (network.delay_min < Duration{0}) return "the minimum delay is negative";
   if (network.delay_mean < Duration{0}) return "the mean delay is negative";
-  if (network.delay_min > seconds(10)) return "the least delay is more than 10 seconds";
+  if (network.delay_min > seconds(10)) return "the minimum delay is more than 10 seconds";
   if (network.delay_mean > seconds(10)) return "the mean delay is more than 10 seconds";
   return std::nullopt;
 }
@@ -36,8 +36,8 @@ std::optional<std::string> invalid_network(const NetworkOptions& network) {
 std::optional<std::string> invalid_disk(const DiskOptions& disk) {
   for (const Duration mean :
        {disk.write_mean, disk.sync_mean, disk.read_mean, disk.weak_delay, disk.background_delay}) {
-    if (mean < Duration{0}) return "a mean time of the disk is negative";
-    if (mean > seconds(10)) return "a mean time of the disk is more than 10 seconds";
+    if (mean < Duration{0}) return "a mean disk latency is negative";
+    if (mean > seconds(10)) return "a mean disk latency is more than 10 seconds";
   }
   for (const u32 share :
        {disk.write_error_ppm, disk.sync_error_ppm, disk.read_error_ppm, disk.short_ppm,
@@ -47,8 +47,7 @@ std::optional<std::string> invalid_disk(const DiskOptions& disk) {
   return std::nullopt;
 }
 
-// Each draw costs time, even if nothing comes of it. So a fault may come once a millisecond at
-// most.
+// Even a fault without effect costs CPU time, so intervals must be at least a millisecond.
 std::optional<std::string> invalid_faults(const FaultOptions& faults) {
   bool negative = false;
   std::string_view too_often;
@@ -60,7 +59,7 @@ std::optional<std::string> invalid_faults(const FaultOptions& faults) {
       }
     }
   });
-  if (negative) return "a duration in the options of faults is negative";
+  if (negative) return "a duration in the fault options is negative";
   if (!too_often.empty()) return std::string{too_often} + " is less than a millisecond";
   if (faults.upgrade_ahead_max < 1) return "upgrade_ahead_max is less than 1";
   if (faults.upgrade_ahead_max > kVersionsAway) return "upgrade_ahead_max is more than 2";
@@ -72,8 +71,8 @@ std::optional<std::string> invalid_workload(const WorkloadOptions& workload) {
   if (workload.keys < 1) return "there is no key";
   if (workload.keys > 100'000) return "there are more than 100,000 keys";
   if (workload.value_bytes > 60'000) return "values are longer than 60,000 bytes";
-  if (workload.think_mean < Duration{0}) return "the mean time to think is negative";
-  if (workload.timeout <= Duration{0}) return "the patience of clients is 0 or negative";
+  if (workload.think_mean < Duration{0}) return "the mean think time is negative";
+  if (workload.timeout <= Duration{0}) return "the client timeout (patience) is 0 or negative";
   if (workload.empty_ppm > kMillion) return "empty_ppm is more than a million";
   if (workload.loyal_ppm > kMillion) return "loyal_ppm is more than a million";
   if (workload.newest_ppm > kMillion) return "newest_ppm is more than a million";
@@ -81,7 +80,7 @@ std::optional<std::string> invalid_workload(const WorkloadOptions& workload) {
   if (workload.keyspace_ppm > kMillion) return "keyspace_ppm is more than a million";
   if (workload.any_ppm > kMillion) return "any_ppm is more than a million";
   if (workload.long_value_bytes > 1'000'000) return "values are longer than 1,000,000 bytes";
-  if (workload.pipeline < 1) return "the pipeline of clients is 0";
+  if (workload.pipeline < 1) return "the client pipeline depth is 0";
   if (workload.pipeline > 1'000) return "clients send more than 1000 commands at once";
   return std::nullopt;
 }
@@ -128,16 +127,17 @@ std::optional<std::string> invalid_starts(const WorldOptions& options) {
 
 std::optional<std::string> invalid_versions(const WorldOptions& options) {
   if (options.node.minor < kOldestMinor || options.node.minor > wire::kFrameMinor) {
-    return R"(the minor of the nodes is not 4 to 6; "release" takes the name of a release)";
+    return R"(the protocol version (minor) is not 4 to 6; "release" takes the name of a release)";
   }
-  if (options.node.founders > options.nodes) return "there are more founders than nodes";
+  if (options.node.founders > options.nodes)
+    return "there are more initial members (founders) than nodes";
   for (u32 at = founders_of(options); at < options.nodes; ++at) {
     const i64 version = at < options.versions.size() ? options.versions[at] : 0;
     if (i64{options.node.minor} + version < raft::kWholeRaftSince) {
-      return "a node that is no founder needs " + release_text(raft::kWholeRaftSince);
+      return "a node that is not an initial member needs " + release_text(raft::kWholeRaftSince);
     }
     if (at < options.start.size() && options.start[at].term != Term{}) {
-      return "a node that is no founder has no starting log";
+      return "a node that is not an initial member cannot have a starting log";
     }
   }
   if (options.versions.size() > options.nodes) return "there are more versions than nodes";
@@ -176,7 +176,7 @@ std::optional<std::string> invalid_start(const StartingLog& start, u32 nodes) {
   if (start.voted_for.value > nodes) return "its vote names a node that is not in the cluster";
   for (const auto& [index, text] : start.members) {
     if (index < 1 || index > start.entry_terms.size()) {
-      return "its members name no index of its log";
+      return "its members refer to an index outside its log";
     }
     if (!parse_configuration(text, nodes)) {
       return "its members are not like \"voters n1 n2 (joint with n1 n3), learners n4\"";
@@ -197,7 +197,7 @@ std::optional<std::string> invalid(const WorldOptions& options) {
   if (options.clock.wake_delay_max > milliseconds(20)) return "wake_delay_max is more than 20ms";
   if (options.faults.rot_nodes_max > options.nodes) return "rot_nodes_max is more than nodes";
   if (options.faults.left_out_max > options.system->left_out_max(options.nodes)) {
-    return "so many nodes would be left out that no majority is left";
+    return "left_out_max keeps so many nodes faulty that no majority is left";
   }
   if (options.disk.weak_nodes > options.nodes) return "weak_nodes is more than nodes";
   if (auto why = options.system->unsupported_option(options)) return why;
@@ -245,7 +245,7 @@ node::Options node_options(const WorldOptions& options, NodeId self) {
   made.batch_bytes_max = options.node.batch_bytes_max;
   made.value_cache_bytes = options.node.value_cache_bytes;
   made.bounds = static_cast<const NodeBounds&>(options.node);
-  // A cluster that was made by an earlier version learns the ids of its directories.
+  // A cluster created before directory ids existed has to exchange them after its upgrade.
   const u16 first = minor_of(options.node.minor, first_version(options));
   made.introduces = options.node.introductions || !has_ids(first) || members_may_change(options);
   made.version = minor_of(options.node.minor, 0);

@@ -1,9 +1,9 @@
-// Everything that decides what a world does, besides the seed: sizes, times, faults.
+// The configuration of a simulated world: sizes, timing, workload and faults.
 //
-// A run is identified by (build, these options, generator version, seed). Shares are exact, in
-// parts per million. The meaning of an option is written once, in its field: scenarios, their
-// schema and the reports of runs read it there. invalid() checks options from outside;
-// sim/swarm/swarm.hpp draws them. The defaults never change: seeds and scenarios build on them.
+// A run is identified by (build, these options, generator version, seed). Probabilities are
+// integers in parts per million. Each option is documented once, in its `Field`, which scenarios,
+// their schema and reports all use. `invalid()` validates user input; sim/swarm/swarm.hpp generates
+// random options. Defaults must never change, because seeds and scenarios depend on them.
 #pragma once
 
 #include <map>
@@ -26,10 +26,10 @@ struct AnyProtocol;
 namespace snowflk::sim {
 
 inline constexpr u32 kNodesMax = 9;
-/// The wire minor of worlds that set none. It never changes, so old scenarios keep their meaning.
+/// The default wire protocol version. It never changes, so old scenarios keep their meaning.
 inline constexpr u32 kOldestMinor = 4;
 
-/// Datagrams and streams of each ordered pair, and of each client with each node.
+/// Applies to each directed link between nodes. Client connections use only the delays.
 struct NetworkOptions {
   static constexpr std::string_view kName = "network";
   u32 loss_ppm = 0;       // 0 to 300,000
@@ -52,34 +52,34 @@ struct NetworkOptions {
   u32 impossible_ppm = 0;
   static constexpr auto fields() {
     return field_list(
-        Field{"loss_ppm", &NetworkOptions::loss_ppm, "Share of peers' messages that are lost"},
+        Field{"loss_ppm", &NetworkOptions::loss_ppm, "Share of peer messages that are lost"},
         Field{"duplicate_ppm", &NetworkOptions::duplicate_ppm,
-              "Share of peers' messages that arrive more than once"},
+              "Share of peer messages that arrive more than once"},
         Field{"reorder_ppm", &NetworkOptions::reorder_ppm,
-              "Share of peers' messages that later ones may overtake"},
+              "Share of peer messages that later ones may overtake"},
         Field{"tail_ppm", &NetworkOptions::tail_ppm,
-              "Share of peers' messages that take 100 times as long"},
+              "Share of peer messages that take 100 times as long"},
         Field{"flip_ppm", &NetworkOptions::flip_ppm,
-              "Share of peers' messages in which one bit is flipped"},
-        Field{"delay_min_ns", &NetworkOptions::delay_min, "The least time a message takes"},
+              "Share of peer messages in which one bit is flipped"},
+        Field{"delay_min_ns", &NetworkOptions::delay_min, "Minimum message delay"},
         Field{"delay_mean_ns", &NetworkOptions::delay_mean,
               "The mean of the random delay on top of delay_min"},
         Field{"bytes_per_second", &NetworkOptions::bytes_per_second,
               "Bandwidth of a link; 0: unlimited"},
         Field{"queue_max", &NetworkOptions::queue_max,
-              "How many messages may be under way on a link; 0: unlimited"},
+              "Maximum number of in-flight messages per link; 0: unlimited"},
         Field{"drop_oldest", &NetworkOptions::drop_oldest,
               "A full link drops its oldest message instead of a random one"},
         Field{"straggler_ppm", &NetworkOptions::straggler_ppm,
-              "Share of peers' messages that are followed by a late copy"},
+              "Share of peer messages that are delivered again after a long delay"},
         Field{"straggler_delay_ns", &NetworkOptions::straggler_delay,
-              "Mean delay of such a late copy"},
+              "Mean delay of a straggler (a late duplicate of a message)"},
         Field{"late_answer_ppm", &NetworkOptions::late_answer_ppm,
-              "Share of peers' answers that are followed by a late copy"},
+              "Share of peer replies that are delivered again after a long delay"},
         Field{"late_answer_delay_ns", &NetworkOptions::late_answer_delay,
-              "Mean delay of such a late copy"},
+              "Mean delay of a late duplicate of a reply"},
         Field{"impossible_ppm", &NetworkOptions::impossible_ppm,
-              "Share of peers' messages in whose place one arrives that no correct node sends"});
+              "Share of peer messages that are replaced by a message that violates the protocol"});
   }
 };
 
@@ -90,34 +90,34 @@ struct DiskOptions {
   Duration read_mean = microseconds(80);
   u32 write_error_ppm = 0;
   u32 sync_error_ppm = 0;
-  u32 read_error_ppm = 0;  // transient: the next read of the place may succeed
+  u32 read_error_ppm = 0;  // transient: a retry may succeed
   u32 short_ppm = 0;
   u32 writeback_ppm = 0;
   u64 capacity_bytes = 0;
-  u32 garbage_ppm = 0;     // only beyond the bounds of what a cluster must recover from
-  u32 lying_sync_ppm = 0;  // no swarm draws it
+  u32 garbage_ppm = 0;     // outside the fault model: recovery is not required
+  u32 lying_sync_ppm = 0;  // never enabled in generated worlds
   // Since generator version 9.
   u32 weak_nodes = 0;
   u64 weak_capacity_bytes = 0;
   Duration weak_delay{};
   Duration background_delay{};  // since version 13
   u32 slow_read_ppm = 0;
-  // For recorded schedules; not a field. At a crash, the first operation that waits on a held lane
-  // counts as in execution.
+  // Internal, for recorded schedules. At a crash, the first operation in a manually scheduled disk
+  // queue counts as in flight.
   bool waiting_is_under_way = false;
   static constexpr auto fields() {
     return field_list(
-        Field{"write_mean_ns", &DiskOptions::write_mean, "The mean time of a write"},
-        Field{"sync_mean_ns", &DiskOptions::sync_mean, "The mean time of a sync"},
-        Field{"read_mean_ns", &DiskOptions::read_mean, "The mean time of a read"},
+        Field{"write_mean_ns", &DiskOptions::write_mean, "Mean write latency"},
+        Field{"sync_mean_ns", &DiskOptions::sync_mean, "Mean sync latency"},
+        Field{"read_mean_ns", &DiskOptions::read_mean, "Mean read latency"},
         Field{"write_error_ppm", &DiskOptions::write_error_ppm, "Share of writes that fail"},
         Field{"sync_error_ppm", &DiskOptions::sync_error_ppm,
               "Share of syncs that fail; their pages then count as clean, but are not durable"},
         Field{"read_error_ppm", &DiskOptions::read_error_ppm, "Share of reads that fail once"},
         Field{"short_ppm", &DiskOptions::short_ppm,
-              "Share of writes that need more than one call, and of reads that return only a part"},
+              "Share of reads and writes that are short (transfer only part of the data)"},
         Field{"writeback_ppm", &DiskOptions::writeback_ppm,
-              "Share of written pages that reach the platter before any sync"},
+              "Share of dirty pages that are written back to disk before any sync"},
         Field{"capacity_bytes", &DiskOptions::capacity_bytes,
               "Space for all files of a node; 0: unlimited"},
         Field{"garbage_ppm", &DiskOptions::garbage_ppm,
@@ -125,16 +125,17 @@ struct DiskOptions {
         Field{"lying_sync_ppm", &DiskOptions::lying_sync_ppm,
               "Share of syncs that report success and make nothing durable"},
         Field{"weak_nodes", &DiskOptions::weak_nodes,
-              "How many nodes, the last ones, have a weak disk until the healing"},
+              "Number of nodes, counted from the highest id, with a weak (small or slow) disk "
+              "until faults are healed"},
         Field{"weak_capacity_bytes", &DiskOptions::weak_capacity_bytes,
-              "Space for all files on a weak disk; 0: as on the others"},
+              "Capacity of the disks selected by weak_nodes; 0: same as the other disks"},
         Field{"weak_delay_ns", &DiskOptions::weak_delay,
-              "What a weak disk adds to the mean time of a write"},
+              "Extra mean write latency of the disks selected by weak_nodes"},
         Field{"slow_read_ppm", &DiskOptions::slow_read_ppm,
               "Share of reads that take up to 400 ms longer"},
         Field{"background_delay_ns", &DiskOptions::background_delay,
-              "The mean time that each operation of a snapshot, a merge or a new segment takes "
-              "longer, until the healing"});
+              "Extra mean latency of background disk operations (snapshots, merges, segment "
+              "creation) until faults are healed"});
   }
 };
 
@@ -144,7 +145,7 @@ struct ClockOptions {
   bool synchronized = false;
   Duration wall_offset_max;
   bool majority_right = false;  // since generator version 13
-  Duration tick{};              // likewise
+  Duration tick{};              // since generator version 13
   Duration wake_delay_max{};
   [[nodiscard]] bool may_be_wrong(NodeId node) const {
     return !majority_right || node.value % 3 == 0;
@@ -152,28 +153,29 @@ struct ClockOptions {
   static constexpr auto fields() {
     return field_list(
         Field{"drift_ppm_max", &ClockOptions::drift_ppm_max,
-              "The largest error of a clock's rate, in parts per million"},
+              "Maximum clock drift, in parts per million"},
         Field{"synchronized", &ClockOptions::synchronized,
-              "All wall clocks begin at the same time. If false, each begins up to "
-              "1000 s ahead"},
+              "All wall clocks begin at the same time. If false, each begins up to 1000 s ahead"},
         Field{"wall_offset_max_ns", &ClockOptions::wall_offset_max,
-              "The largest error that is added to a wall clock at the start"},
+              "Maximum initial wall clock skew"},
         Field{"majority_right", &ClockOptions::majority_right,
-              "Only the clocks of nodes 3, 6 and 9 get these errors, and random faults"},
+              "Keep a majority of clocks accurate: only nodes 3, 6 and 9 get drift, skew and clock "
+              "faults"},
         Field{"wake_delay_max_ns", &ClockOptions::wake_delay_max,
-              "Until the healing, a node is woken late by up to this time, so other inputs come "
-              "between the pieces of its work; at most 20ms"},
+              "Maximum delay of a node's wake-up until faults are healed, so that other inputs "
+              "interleave with its work; at most 20ms"},
         Field{"tick_ns", &ClockOptions::tick,
-              "Until the healing, events are delayed to a multiple of this time, so that many fall "
-              "on the same instant; at most 10ms"});
+              "Until faults are healed, round event times up to a multiple of this, so that many "
+              "events coincide; at most 10ms"});
   }
 };
 
-/// Clients in a closed loop: think, ask, wait for the answer or give up on it.
+/// Closed-loop clients: each waits for a think time, sends a request, and awaits the reply or a
+/// timeout.
 struct WorkloadOptions {
   static constexpr std::string_view kName = "workload";
   u32 clients = 3;       // 0 to 64
-  u32 operations = 200;  // of all clients together
+  u32 operations = 200;  // total across all clients
   u32 keys = 5;          // 1 to 100,000
   u32 value_bytes = 16;  // 0 to 60,000
   Duration think_mean = milliseconds(20);
@@ -185,7 +187,7 @@ struct WorkloadOptions {
   u32 any_ppm = 0;
   u32 long_value_bytes = 0;  // 0 to 1,000,000
   u32 pipeline = 1;          // 1 to 1000
-  u32 readers = 0;           // of the clients
+  u32 readers = 0;           // number of read-only clients
   u32 session_ppm = 0;       // since version 11
   u32 keyspace_ppm = 0;      // since version 12
   u32 exec_ro_ppm = 0;       // since version 13
@@ -196,44 +198,46 @@ struct WorkloadOptions {
     return field_list(
         Field{"clients", &WorkloadOptions::clients, "How many clients there are"},
         Field{"operations", &WorkloadOptions::operations,
-              "How many operations all clients do together"},
+              "Total number of operations across all clients"},
         Field{"keys", &WorkloadOptions::keys, "How many keys the clients share"},
-        Field{"value_bytes", &WorkloadOptions::value_bytes, "About how long values are"},
+        Field{"value_bytes", &WorkloadOptions::value_bytes, "Approximate value size"},
         Field{"think_mean_ns", &WorkloadOptions::think_mean,
-              "Mean time between an answer and the next operation"},
+              "Mean client think time between a reply and the next request"},
         Field{"patience_ns", &WorkloadOptions::timeout,
-              "How long a client waits before it takes the outcome as unknown and moves on"},
+              "Client timeout, after which an operation's outcome is recorded as unknown"},
         Field{"empty_ppm", &WorkloadOptions::empty_ppm, "Share of values that are empty"},
-        Field{"loyal_ppm", &WorkloadOptions::loyal_ppm, "Share of clients that know only one node"},
-        Field{"newest_ppm", &WorkloadOptions::newest_ppm,
-              "Share of the writes of several keys that use a command of the newest version"},
+        Field{"loyal_ppm", &WorkloadOptions::loyal_ppm,
+              "Share of clients that are pinned to one node"},
         Field{
-            "any_ppm", &WorkloadOptions::any_ppm,
-            "Share of operations that are any command of snowflk 0.1, with arguments of all kinds"},
+            "newest_ppm", &WorkloadOptions::newest_ppm,
+            "Share of multi-key writes that use MSETNX, which the earliest protocol versions lack"},
+        Field{"any_ppm", &WorkloadOptions::any_ppm,
+              "Share of operations chosen from all commands of snowflk 0.1, with random arguments"},
         Field{"long_value_bytes", &WorkloadOptions::long_value_bytes,
-              "How long a few values of such commands may be; 0: like the others"},
+              "Maximum size of occasional large values in `any` and `keyspace` commands; 0: none"},
         Field{"pipeline", &WorkloadOptions::pipeline,
-              "How many commands a client may send before it has an answer"},
+              "Pipeline depth: maximum number of outstanding commands per client"},
         Field{"readers", &WorkloadOptions::readers, "How many of the clients only read"},
         Field{"session_ppm", &WorkloadOptions::session_ppm,
-              "Share of clients that write in a session, and repeat a write until it is answered"},
+              "Share of clients that write in an exactly-once session and retry unanswered writes"},
         Field{"keyspace_ppm", &WorkloadOptions::keyspace_ppm,
-              "Share of operations that are any command of snowflk 0.2, with deadlines and "
-              "transactions"},
+              "Share of operations chosen from all commands of snowflk 0.2, including key expiry "
+              "and transactions"},
         Field{"exec_ro_ppm", &WorkloadOptions::exec_ro_ppm,
-              "Share of those that are a SNOWFLK.EXEC_RO of snowflk 0.3"},
+              "Share of `keyspace` operations that are read-only transactions (SNOWFLK.EXEC_RO, "
+              "snowflk 0.3)"},
         Field{"edge_ppm", &WorkloadOptions::edge_ppm,
-              "Share of sizes and times that lie at a bound of the nodes or near the present. "
-              "Clients then also read in sessions, and close them"},
+              "Share of edge-case arguments: sizes near a node limit and imminent expiry times. "
+              "Clients then also read within sessions and close them"},
         Field{"favourites", &WorkloadOptions::favourites,
-              "A number that picks four commands, which make up half of `any` and `keyspace`; 0: "
-              "none"},
+              "Seed that selects four commands to make up half of the `any` and `keyspace` "
+              "operations; 0: no bias"},
         Field{"colliding_keys", &WorkloadOptions::colliding_keys,
               "How many of the keys, at most, are chosen to have the same hash"});
   }
 };
 
-/// What the nodes are started with (core/node/api/options.hpp).
+/// The configuration of the simulated nodes (see core/node/api/options.hpp).
 struct NodeTimes : NodeBounds {
   static constexpr std::string_view kName = "node";
   Duration election_timeout_min = milliseconds(150);
@@ -255,13 +259,13 @@ struct NodeTimes : NodeBounds {
   bool agrees_on_time = false;
   bool gathers_requests = false;
   Duration scrub_interval{};
-  u32 minor = kOldestMinor;  // to wire::kFrameMinor
-  // Since generator version 11. They need minor 5.
+  u32 minor = kOldestMinor;  // protocol version, at most wire::kFrameMinor
+  // Since generator version 11. These options need protocol version 5.
   u32 founders = 0;
   bool joint_changes = true;
   bool leases = false;
   u32 lease_drift_ppm = 50'000;
-  u32 older_starts = 0;  // for a user's type with versions
+  u32 older_starts = 0;  // for a versioned user-defined state machine
   u32 varied_ppm = 0;    // since generator version 13
   u32 power_trials_ppm = 0;
   bool connection_trial = false;
@@ -274,63 +278,62 @@ struct NodeTimes : NodeBounds {
         Field{"election_timeout_max_ns", &NodeTimes::election_timeout_max,
               "The longest election timeout"},
         Field{"heartbeat_interval_ns", &NodeTimes::heartbeat_interval,
-              "Time between two heartbeats of a leader"},
+              "Time between heartbeats of a leader"},
         Field{"park_timeout_ns", &NodeTimes::park_timeout, "How long a request waits for a leader"},
         Field{"request_timeout_ns", &NodeTimes::request_timeout,
               "How long a write may take before its outcome is unknown"},
         Field{"segment_bytes", &NodeTimes::segment_bytes, "Size of a log segment"},
         Field{"batch_bytes_max", &NodeTimes::batch_bytes_max,
               "The largest payload that is written at once"},
-        Field{"value_cache_bytes", &NodeTimes::value_cache_bytes, "Memory for values"},
+        Field{"value_cache_bytes", &NodeTimes::value_cache_bytes, "Size of the value cache"},
         Field{"introductions", &NodeTimes::introductions,
-              "Nodes begin without the ids of each other's directories, as those of a new cluster "
-              "do, and introduce themselves"},
+              "Nodes exchange directory ids at startup, as in a new cluster, instead of knowing "
+              "them in advance"},
         Field{"check_quorum", &NodeTimes::check_quorum,
-              "A leader that no majority answers steps down"},
+              "A leader steps down if it does not hear from a majority"},
         Field{"leader_stickiness", &NodeTimes::leader_stickiness,
-              "A node that hears a leader gives no other node its vote"},
+              "A node that has recently heard from a leader rejects vote requests"},
         Field{"compacts", &NodeTimes::compacts,
               "Nodes take snapshots and merge files, so that their logs stay short"},
         Field{"compacts_on_request", &NodeTimes::compacts_on_request,
-              "Entries leave a log only by the step compact, and exactly as far as it says"},
+              "Compact the log only at a scenario's `compact` step, and exactly up to its index"},
         Field{"repairs", &NodeTimes::repairs, "Nodes repair damaged data from their peers"},
         Field{"reserves", &NodeTimes::reserves,
-              "Nodes keep room on their disks for deletions and merges"},
+              "Nodes reserve disk space for deletions and merges"},
         Field{"agrees_on_time", &NodeTimes::agrees_on_time,
-              "Leaders stamp entries by the wall clocks of a majority, from snowflk 0.2 on"},
+              "Leaders derive entry timestamps from the wall clocks of a majority (since snowflk "
+              "0.2)"},
         Field{"gathers_requests", &NodeTimes::gathers_requests,
-              "Nodes are told with each request that more follow, as by a server under load"},
+              "Mark each request as followed by more, so that nodes batch them as a busy server "
+              "does"},
         Field{"copies_hints", &NodeTimes::copies_hints,
-              "Nodes keep a copy of each hint, from which they rebuild a lost one"},
+              "Nodes keep a redundant copy of each hint file, from which they restore a lost one"},
         Field{"records_log_end", &NodeTimes::records_log_end,
               "Nodes record the durable end of their logs in the file LOG_END, as a server does"},
         Field{"scrub_interval_ns", &NodeTimes::scrub_interval,
-              "Pause between two readings of all data by a node that repairs; 0s: there are none"},
-        Field{
-            "minor", &NodeTimes::minor,
-            "The release as a minor version of the wire format: 4 is 0.1, 5 is 0.2, and 6 is 0.3"},
+              "Pause between background scans for corruption, if `repairs` is on; 0s: no scans"},
+        Field{"minor", &NodeTimes::minor,
+              "Wire protocol version: 4 is release 0.1, 5 is 0.2, and 6 is 0.3"},
         Field{"founders", &NodeTimes::founders,
-              "How many nodes, the first ones, are members at the start; the others wait until "
-              "they are added. 0: all"},
+              "Number of initial members, counted from node 1; the other nodes wait to be added. "
+              "0: all"},
         Field{"joint_changes", &NodeTimes::joint_changes,
-              "A change of one voter goes through a joint configuration too, and is not a single "
-              "entry"},
-        Field{"leases", &NodeTimes::leases, "A leader answers reads by a lease"},
+              "Use joint consensus even for a membership change of a single voter"},
+        Field{"leases", &NodeTimes::leases, "Enable lease-based reads on the leader"},
         Field{"lease_drift_ppm", &NodeTimes::lease_drift_ppm,
-              "The largest error of a clock's rate that leases allow for"},
-        Field{
-            "older_starts", &NodeTimes::older_starts,
-            "How many of a node's starts, the first, third, fifth and so on, run an older version "
-            "of a user's type. The last of them is one version behind the newest, the one before "
-            "it two, and so on. After the healing all run the newest"},
+              "Maximum clock drift that leases tolerate"},
+        Field{"older_starts", &NodeTimes::older_starts,
+              "Number of a node's odd-numbered starts that run an older version of a user-defined "
+              "state machine. The last such start is one version behind the newest, the previous "
+              "one two, and so on. Once faults are healed, all nodes run the newest"},
         Field{"varied_ppm", &NodeTimes::varied_ppm,
-              "Share of a server's settings that each start of a node draws anew, within these "
-              "times and sizes"},
+              "Share of server settings that are randomized at each node start, within the "
+              "configured timeouts and sizes"},
         Field{"power_trials_ppm", &NodeTimes::power_trials_ppm,
-              "How much work the trials `comes_back`, `damage_is_noticed` and `ends_in_time` may "
-              "do, as a share of the work of the run"},
+              "Work budget of the probes `comes_back`, `damage_is_noticed` and `ends_in_time`, as "
+              "a share of the run's own work"},
         Field{"connection_trial", &NodeTimes::connection_trial,
-              "The check `connection_order` runs before the healing"},
+              "Run the `connection_order` check before faults are healed"},
         bounds...);
   }
   static constexpr auto fields() {
@@ -341,39 +344,40 @@ struct NodeTimes : NodeBounds {
   }
 };
 
-/// What a node's directory holds at the start, as if the node had run before.
+/// Raft state that is preloaded into a node's data directory before its first start.
 struct StartingLog {
   Term term;                      // at least the last of `entry_terms`
   NodeId voted_for;               // in `term`
   std::vector<Term> entry_terms;  // of entries 1, 2, 3 …; each a SET of key "x" to its index
-  LogIndex commit_index;          // as the node knew it
-  /// By index: these entries are configurations of the founders instead (configuration_text.hpp).
+  LogIndex commit_index;          // the node's last known commit index
+  /// Configuration entries by log index, which replace the SET there. They may name only initial
+  /// members (syntax: configuration_text.hpp).
   std::map<u64, std::string> members{};
 };
 
 class System;
-/// Our own node with its storage engine, which is the default system.
+/// The default system under test: the full snowflk node with its storage engine.
 const System& full_system();
 
 struct WorldOptions {
   static constexpr std::string_view kName = "world";
-  const machine::Type* type = &kv::key_value_type();  // what the nodes replicate; not a field
-  const System* system = &full_system();              // what is tested; not a field
+  const machine::Type* type = &kv::key_value_type();  // state machine; not serialized
+  const System* system = &full_system();              // system under test; not serialized
   const AnyProtocol* user_code = nullptr;  // the user's Raft or store that the system runs
-  Scope scope;                             // not a field
+  Scope scope;                             // not serialized
   u64 seed = 1;
   u32 nodes = 3;                           // 1 to 9; their ids are 1 to nodes
-  Duration chaos = seconds(10);            // how long faults happen
-  Duration converge_within = seconds(30);  // after the healing
+  Duration chaos = seconds(10);            // length of the fault phase
+  Duration converge_within = seconds(30);  // measured from the end of the fault phase
   NetworkOptions network;
   DiskOptions disk;
   ClockOptions clock;
   FaultOptions faults;
   WorkloadOptions workload;
   NodeTimes node;
-  std::vector<StartingLog> start;  // by id - 1; may be shorter than the cluster; not a field
-  std::vector<i64> versions;       // likewise: at the start (sim/base/versions.hpp)
-  bool safety_only = false;        // faults are too strong to recover from: it need not converge
+  std::vector<StartingLog> start;  // by node id - 1; may omit nodes; not serialized
+  std::vector<i64> versions;       // initial versions by node id - 1 (versions.hpp)
+  bool safety_only = false;        // skip liveness checks: the faults may be unrecoverable
   bool check_expensive_invariants = true;
   static constexpr auto fields() {
     return field_list(Field{"seed", &WorldOptions::seed}, Field{"nodes", &WorldOptions::nodes},
@@ -387,18 +391,18 @@ struct WorldOptions {
   }
 };
 
-/// What is wrong with `options`, in a sentence; nothing if they are valid.
+/// Returns an error message if `options` are invalid.
 std::optional<std::string> invalid(const WorldOptions& options);
-/// The same for the starting log of a node in a cluster of `nodes` nodes.
+/// Returns an error message if `start` is invalid for a cluster of `nodes` nodes.
 std::optional<std::string> invalid_start(const StartingLog& start, u32 nodes);
 
-/// The same for the starting logs together: two of them may contradict each other.
+/// Returns an error message if Raft could not have produced two of the starting logs together.
 std::optional<std::string> contradiction_at_start(const WorldOptions& options);
 
 /// The cluster id of every simulated cluster.
 inline constexpr u64 kClusterIdOfWorlds = 0x736e6f77666c6bULL;
 
-/// The options of node `self` in such a world. REQUIRES: 1 <= self <= nodes.
+/// Derives the options of node `self`. REQUIRES: 1 <= self <= nodes.
 node::Options node_options(const WorldOptions& options, NodeId self);
 
 /// How many nodes are members at the start.
@@ -410,10 +414,10 @@ inline bool members_may_change(const WorldOptions& options) {
   return options.node.founders != 0 || options.faults.change_every != Duration{0};
 }
 
-/// The options of its disk, until the healing.
+/// The disk options of node `self` during the fault phase.
 DiskOptions disk_options(const WorldOptions& options, NodeId self);
 
-/// The version that the cluster uses at first: that of its oldest node, and at most 0.
+/// The initial cluster version as an offset (versions.hpp): the oldest node's, capped at 0.
 i64 first_version(const WorldOptions& options);
 
 }  // namespace snowflk::sim

@@ -1,7 +1,7 @@
-// The bounds of simulated nodes: each as it was first shipped.
+// Resource limits of simulated nodes, pinned to the values with which each was first released.
 //
-// They repeat core/base/bounds.hpp on purpose. A release may raise a bound there, and seeds and
-// scenarios must still mean what they meant.
+// They deliberately duplicate core/base/bounds.hpp, so that raising a limit there does not change
+// the meaning of existing seeds and scenarios.
 #pragma once
 
 #include "core/base/bounds.hpp"
@@ -10,11 +10,11 @@ namespace snowflk::sim {
 
 struct PinnedBound {
   u64 NodeBounds::* member = nullptr;
-  u64 least = 0;  // the smallest value that the swarm draws
+  u64 least = 0;  // the smallest value that the generator picks
   u64 usual = 0;
 };
 
-/// The swarm draws in this order.
+/// Do not reorder: the generator samples the limits in this order.
 inline constexpr PinnedBound kPinnedBounds[] = {
     {&NodeBounds::parked_requests_max, 1, 4096},
     {&NodeBounds::pending_reads_max, 1, 16384},

@@ -12,7 +12,7 @@
 
 namespace snowflk::sim {
 
-/// sim/check/outcomes.cpp says what each one means.
+/// Why a property was not checked. sim/check/outcomes.cpp describes each reason.
 SNOWFLK_ENUM(SkipReason, no_case, no_feature, ended_early, damaged_disk, disk_errors, little_room,
              tampered, lost_value, older_release, beyond_bounds, no_majority, members_missing,
              not_at_rest, other_faults, busy_node, too_few_members, no_answer, waived,
@@ -38,34 +38,34 @@ enum class PropertyFamily : u8 {
   user_store
 };
 
-/// A section of the reference.
+/// The section of the reference manual that lists a property.
 enum class PropertyGroup : u8 { raft, light_nodes, storage, clients, after_faults, simulator };
 inline constexpr auto kPropertyGroupTitles =
-    std::to_array<std::string_view>({"Raft", "Protocol nodes", "Storage and state", "Clients",
+    std::to_array<std::string_view>({"Raft", "Raft-only nodes", "Storage and state", "Clients",
                                      "After the faults", "Scenarios and the simulator"});
 
 struct PropertyRow {
-  /// For a property whose outcome each run reports.
+  /// Set for properties that each run reports as checked or skipped.
   struct Counted {
     PropertyFamily family;
-    u32 floor_percent;  // The default swarm must check it in this share of the worlds that apply.
+    u32 floor_percent;  // Minimum share of applicable default swarm runs that must check it.
     bool (*has_feature)(const WorldOptions&) = with::any;
-    u32 skip_reasons = 0;  // that its checker may give, besides no_case and no_feature
+    u32 skip_reasons = 0;  // allowed reasons, besides no_case and no_feature
   };
 
   /// For a property that users can waive.
   struct Waivable {
     u32 rank = 0;  // Messages list these in ascending rank. 0: it cannot be waived.
-    std::string_view paper_rule{};  // what the author of a Raft should read after a violation
+    std::string_view paper_rule{};  // the rule of the Raft paper to cite in a violation
   };
 
   std::string_view name;
   PropertyGroup group;
-  std::string_view kind;  // empty: it is a part of the property that `rule` names
+  std::string_view kind;  // empty for a sub-check of the property named in `rule`
   std::string_view rule;
   Counted counted{PropertyFamily::any, 0};
   Waivable waivable{};
-  std::string_view listed_before{};  // if the reference has another order than reports
+  std::string_view listed_before{};  // overrides the position in the reference manual
 
   [[nodiscard]] constexpr bool is_counted() const { return counted.floor_percent != 0; }
 };
@@ -98,9 +98,9 @@ inline constexpr auto kProperties = [] {
      {14, "State Machine Safety (Figure 3, section 5.4.3): a committed entry never changes, and "
           "a follower commits only entries that match the leader's"}},
     {"refinement", PropertyGroup::raft, "safety",
-     "Each step of a node is an action of the specification of Raft. A node uses the latest "
-     "configuration in its log, and counts majorities by it. A leader changes it one step at a "
-     "time, and only after a commit in its own term.",
+     "Each step of a node maps to an action of the Raft specification. A node computes quorums "
+     "from the latest configuration in its log. A leader makes one membership change at a time, "
+     "and only after committing an entry in its own term.",
      {PropertyFamily::core_raft, 90}},
     {"election_restriction", PropertyGroup::raft, "safety",
      "A node votes only for a candidate whose log is at least as up-to-date as its own.",
@@ -126,7 +126,7 @@ inline constexpr auto kProperties = [] {
      "A follower of a user's Raft removes no entry that its leader has too.",
      {PropertyFamily::user_raft, 10},
      {10, "Figure 2, AppendEntries, step 3 (section 5.3): a follower removes entries only from "
-          "a conflict on, also if a message is late"}},
+          "the first conflict on, even for a delayed message"}},
     {"replication_progress", PropertyGroup::raft, "safety",
      "If a user's Raft reports next and match indexes, they lie within the leader's log, and each "
      "follower has the entry at its match index."},
@@ -139,17 +139,18 @@ inline constexpr auto kProperties = [] {
      "A node still has the entries that it acknowledged, also after a crash.",
      {PropertyFamily::core_raft, 40}},
     {"echoes_own_term", PropertyGroup::raft, "safety",
-     "A node confirms only the leader of its own term, so no deposed leader answers a read.",
+     "A node confirms leadership only for its current term, so a deposed leader cannot serve "
+     "reads.",
      {PropertyFamily::core_raft, 60}},
     {"fresh_read_ids", PropertyGroup::raft, "safety",
-     "The ids under which a node asks for read indexes rise, also across restarts.",
+     "A node's ReadIndex request ids increase, even across restarts.",
      {PropertyFamily::full, 60}},
     {"fresh_reads", PropertyGroup::raft, "safety",
-     "A node that lacks an applied entry would answer no read now. A copy of it gets a read, and "
-     "then the messages that are under way.",
+     "A lagging node does not serve stale reads. The probe sends a read to a copy of the node, "
+     "then delivers the in-flight messages.",
      {PropertyFamily::full, 40, with::no_type}},
     {"true_beliefs", PropertyGroup::raft, "safety",
-     "What a node believes of another node or of its own disk is true.",
+     "A node's bookkeeping about its peers and its own disk matches their actual state.",
      {PropertyFamily::core_raft, 60, with::any, reasons(damaged_disk)}},
     {"answers_match_questions", PropertyGroup::raft, "safety",
      "No node answers a request that was never made.",
@@ -158,8 +159,8 @@ inline constexpr auto kProperties = [] {
      "No message has a higher term than the elections so far can have reached.",
      {PropertyFamily::core_raft, 60}},
     {"contradictions", PropertyGroup::raft, "safety",
-     "A node refuses messages that no correct server sends, and no others. Only the option "
-     "`impossible` brings such messages. The exhaustive search reports this name; a run reports "
+     "A node rejects exactly those messages that no correct server can send. Only the option "
+     "`impossible` injects such messages. The exhaustive search reports this name; a run reports "
      "`election_safety`, `leader_completeness`, `answers_match_questions` or "
      "`terms_count_elections`.",
      {PropertyFamily::core_raft, 20, with::impossible}, {}, "answers_match_questions"},
@@ -167,25 +168,25 @@ inline constexpr auto kProperties = [] {
      "While a leader has a lease, no node leads a later term or knows of more committed entries.",
      {PropertyFamily::full, 60, with::leases}},
     {"promised_lease", PropertyGroup::raft, "safety",
-     "While clocks are within their bound, each voter's promise lasts as long as the leader "
-     "counts on it.",
+     "While clock drift is within its bound, each voter honors a lease for as long as the leader "
+     "relies on it.",
      {PropertyFamily::full, 60, with::leases, reasons(beyond_bounds)}},
     {"true_removal", PropertyGroup::raft, "safety",
-     "A member never believes that it was removed.",
+     "A current member never concludes that it was removed from the cluster.",
      {PropertyFamily::full, 20, with::changes}},
     {"orderly_transfers", PropertyGroup::raft, "liveness",
-     "A leader sends TimeoutNow only to a voter that has its whole log, and takes no write while "
-     "it hands over. It gives up after an election timeout.",
+     "During a leadership transfer, the leader accepts no writes and sends TimeoutNow only to a "
+     "fully caught-up voter. It aborts the transfer after an election timeout.",
      {PropertyFamily::full, 40, with::transfers}},
     {"removed_stays_out", PropertyGroup::raft, "liveness",
      "A learner asks for no votes, and neither does a node that knows of its removal.",
      {PropertyFamily::full, 90}},
     {"stands_at_timeout", PropertyGroup::raft, "liveness",
-     "A voting follower starts an election when its timer ends, also while its removal is not "
-     "committed. A stop, a promise for a lease, and a full or busy disk excuse it.",
+     "A voting follower campaigns when its election timer fires, even while its removal is "
+     "uncommitted. It is exempt while it shuts down, honors a lease, or has a full or busy disk.",
      {PropertyFamily::core_raft, 90, with::any, reasons(busy_node)}},
     {"undisturbed_leader", PropertyGroup::raft, "liveness",
-     "A late request for a vote does not depose a leader that serves its majority.",
+     "A delayed vote request does not depose a leader that is in contact with a majority.",
      {PropertyFamily::core_raft, 2, with::sticky}},
     {"election_patience", PropertyGroup::raft, "liveness",
      "A node starts no election before the election timeout has passed.",
@@ -207,57 +208,57 @@ inline constexpr auto kProperties = [] {
      "A leader looks for the last common entry term by term, not entry by entry.",
      {PropertyFamily::core_raft, 40}},
     {"clean_stops", PropertyGroup::raft, "liveness",
-     "A node that is told to stop first answers the requests that it has accepted, and a leader "
-     "first commits its entries. In any phase it ends within four `election_timeout_max`. Where "
-     "nodes are only stopped and started one by one, no client gets `outcome unknown` or the "
-     "refusal of a former leader, and a former leader stays for a moment after it has heard of "
-     "the next.",
+     "On graceful shutdown, a node first answers the requests that it has accepted, and a leader "
+     "first commits its entries. In any phase it exits within four times `election_timeout_max`. "
+     "In a rolling restart without other faults, no client gets `outcome unknown` or a rejection "
+     "from a former leader, and a former leader stays up briefly after learning of its successor.",
      {PropertyFamily::full, 60, with::stops}},
     {"leader_has_room", PropertyGroup::raft, "liveness",
-     "A leader whose log has no room for another entry steps down.",
+     "A leader steps down if it has no disk space for another entry.",
      {PropertyFamily::full, 10, with::full_disks}},
     {"stable_leader", PropertyGroup::light_nodes, "liveness",
-     "After the cluster has converged, its leader stays for four election timeouts. The check is "
-     "skipped if a message or a sync from before the healing is still under way, or if a node "
-     "was left deaf.",
+     "After convergence, the leader does not change for four election timeouts. The check is "
+     "skipped if a message or sync from the fault phase is still in flight, or if a node is "
+     "permanently unable to receive messages.",
      {PropertyFamily::light_raft, 10, with::any, reasons(other_faults)},
      {6, "Figure 2, Followers and Leaders (section 5.2): a leader sends heartbeats, and each "
          "one resets the election timer"}},
     {"message_storm", PropertyGroup::light_nodes, "liveness",
-     "A user's nodes have at most 100,000 messages under way.",
+     "A user's nodes have at most 100,000 messages in flight.",
      {PropertyFamily::user_code, 10}, {22}},
     {"terms_rise", PropertyGroup::light_nodes, "safety",
-     "The term of a user's Raft does not fall while it runs, and the terms in its log do not "
-     "fall.",
+     "The current term of a user's Raft never decreases while it runs, and neither do the terms "
+     "along its log.",
      {PropertyFamily::user_raft, 10},
-     {5, "Figure 2, currentTerm (section 5.1): terms never fall"}},
+     {5, "Figure 2, currentTerm (section 5.1): terms never decrease"}},
     {"interface", PropertyGroup::light_nodes, "safety",
-     "A user's node calls its host with valid arguments. A Raft reports a status that can exist. "
-     "Each entry is empty or has a whole command.",
+     "A user's node calls the host API with valid arguments. A Raft reports a consistent status. "
+     "Each entry is empty or holds a complete command.",
      {PropertyFamily::user_code, 10}, {19}},
     {"no_exception", PropertyGroup::light_nodes, "safety",
      "A user's node throws no exception.",
      {PropertyFamily::user_code, 10}, {20}},
     {"agreement", PropertyGroup::light_nodes, "safety",
-     "All nodes of a user's store that call `agree` with one name give one value.",
+     "All nodes of a user's store that call `agree` with the same name pass the same value.",
      {PropertyFamily::user_store, 10}, {17}},
     {"keydir_matches_map", PropertyGroup::storage, "safety",
-     "The keys and values of a node are those of a plain map that carried out the committed log. "
-     "A key is marked as damaged only after damage to this disk, or to the disk of the single "
-     "node that began the cluster.",
+     "A node's keys and values equal those of a reference map that applied the committed log. A "
+     "key is marked as corrupt only after corruption of this disk, or of the disk of the "
+     "cluster's only initial member.",
      {PropertyFamily::full, 90, with::no_type}},
     {"model_agrees", PropertyGroup::storage, "safety",
-     "Along the whole log, a plain model agrees with the nodes on keys, values, deadlines, "
+     "Throughout the log, the nodes agree with a reference model on keys, values, expiry times, "
      "sessions and watches.",
      {PropertyFamily::full, 90, with::no_type, reasons(lost_value, tampered)}},
     {"comes_back", PropertyGroup::storage, "safety",
-     "A node would come back from a power cut now, and from further crashes during that start, "
-     "with all that it has promised.",
+     "Crash recovery: a copy of a node recovers everything that it has acknowledged after a power "
+     "failure, even if it crashes again during recovery.",
      {PropertyFamily::full, 90, with::power_trials,
       reasons(beyond_bounds, damaged_disk, older_release, tampered)}},
     {"damage_is_noticed", PropertyGroup::storage, "safety",
-     "A node that started now with a damaged file would refuse, or keep all that it has "
-     "promised. If the file has an intact twin, the node would start and mend it.",
+     "A copy of a node that starts with a corrupt file either refuses to participate or retains "
+     "everything that it has acknowledged. If the file has an intact redundant copy, the node "
+     "starts and repairs it.",
      {PropertyFamily::full, 50, with::power_trials,
       reasons(beyond_bounds, damaged_disk, older_release, tampered)}},
     {"log_end_recorded", PropertyGroup::storage, "safety",
@@ -266,8 +267,8 @@ inline constexpr auto kProperties = [] {
      {PropertyFamily::full, 90, with::log_ends,
       reasons(beyond_bounds, damaged_disk, disk_errors)}},
     {"ends_in_time", PropertyGroup::storage, "liveness",
-     "If its peers and its disk fell silent now, a node would still answer all requests, step "
-     "down, and stop when asked.",
+     "If its peers and its disk stopped responding, a node would still answer all requests, step "
+     "down, and shut down on request.",
      {PropertyFamily::full, 30, with::power_trials}},
     {"equal_states", PropertyGroup::storage, "safety",
      "Replicas of a user's type that applied the same index have equal fields, which are those "
@@ -282,48 +283,49 @@ inline constexpr auto kProperties = [] {
     {"your_property", PropertyGroup::storage, "safety",
      "A property that a user's test defines holds after each event."},
     {"state_digest", PropertyGroup::storage, "safety",
-     "Nodes that applied the same index have the same state. The check ends when a single node "
-     "has to apply an entry whose input value is damaged.",
+     "Nodes that applied the same index have the same state. Checking stops once a single-node "
+     "cluster has to apply an entry that reads a corrupt value.",
      {PropertyFamily::full, 90, with::any, reasons(lost_value)}},
     {"true_alarms", PropertyGroup::storage, "liveness",
-     "A node reports that states differ, or that its directory is an older copy, only if the "
-     "simulator has done that, or has damaged a value of a single voter with learners. It finds "
-     "damage, or turns to the copy of a hint, only if its disk was damaged or has failed. So no "
-     "repair hides a node that damages its own files. It halts only in a step in which its disk "
-     "has failed.",
+     "No false alarms. A node reports state divergence or a rolled-back directory only if the "
+     "simulator injected that fault, or corrupted a value on a sole voter with learners. It "
+     "reports corruption, or falls back to a hint file's copy, only after an injected disk fault, "
+     "so repairs cannot mask a node that corrupts its own files. It halts only in a step in which "
+     "its disk has failed.",
      {PropertyFamily::full, 90}},
     {"stamps_never_fall", PropertyGroup::storage, "safety",
-     "The time stamps of the committed log never fall, whatever the nodes' clocks do.",
+     "Timestamps in the committed log never decrease, whatever the nodes' clocks do.",
      {PropertyFamily::full, 90}},
     {"no_early_expiry", PropertyGroup::storage, "safety",
-     "From snowflk 0.3 on, the time of the log shortens no span by more than KEYS.md allows. The "
-     "check uses the true time, and the measured errors of the clocks.",
+     "From snowflk 0.3 on, no TTL is cut short by more than KEYS.md allows. The check uses the "
+     "true time and the measured clock errors.",
      {PropertyFamily::full, 30, with::deadlines, reasons(older_release)}},
     {"stamp_pace", PropertyGroup::storage, "safety",
-     "With `agrees_on_time`, stamps keep pace with the leader's monotonic clock. They jump ahead "
-     "only to a time that the wall clocks of a majority have shown. No command has a stamp that "
-     "is earlier than all wall clocks. Time that a script lets pass on one node may be added.",
+     "With `agrees_on_time`, entry timestamps advance with the leader's monotonic clock. They "
+     "jump ahead only to a time that a majority of wall clocks has reached. No command has a "
+     "timestamp earlier than all wall clocks. Scripted advances of one node's clock are allowed "
+     "for.",
      {PropertyFamily::full, 90, with::agreed_time, reasons(older_release)}},
     {"metadata_in_turn", PropertyGroup::storage, "safety",
      "A node writes a generation of its metadata only when the previous one is durable.",
      {PropertyFamily::full, 90, with::any, reasons(damaged_disk)}},
     {"id_stored_twice", PropertyGroup::storage, "liveness",
-     "An upgraded node takes part only when it has both files with ids.",
+     "An upgraded node participates only after it has stored both copies of the directory ids.",
      {PropertyFamily::raft, 40, with::no_ids, reasons(damaged_disk)}},
     {"patch_restores", PropertyGroup::storage, "safety",
      "A repair changes only bytes that the simulator has damaged, or that a crash has left "
      "blank.",
      {PropertyFamily::full, 20, with::patches}},
     {"whole_snapshot", PropertyGroup::storage, "safety",
-     "Each snapshot is enough for a start after a power cut: its hints are durable and have all "
-     "keys, they name no record twice, and each key points to durable bytes in a file that the "
-     "manifest lists. Damaged disks are not judged.",
+     "Each snapshot suffices for recovery after a power failure: its hint files are durable, "
+     "cover all keys and list no record twice, and each key points to durable bytes in a file "
+     "that the manifest lists. Corrupted disks are not checked.",
      {PropertyFamily::full, 60, with::snapshots, reasons(damaged_disk)}},
     {"install_keeps_log", PropertyGroup::storage, "safety",
-     "A follower takes no snapshot whose last entry is in its log.",
+     "A follower does not install a snapshot whose last entry is already in its log.",
      {PropertyFamily::full, 10, with::snapshots}},
     {"rebuilt_up_to_date", PropertyGroup::storage, "safety",
-     "A leader offers no snapshot to a damaged node of a later term.",
+     "A leader does not offer a snapshot to a corrupted node that has a higher term.",
      {PropertyFamily::full, 10, with::rebuilds}},
     {"log_as_listed", PropertyGroup::storage, "liveness",
      "After a snapshot, the log has no segment that the manifest has compacted.",
@@ -333,29 +335,29 @@ inline constexpr auto kProperties = [] {
      "disk is full or it is told to merge.",
      {PropertyFamily::full, 20, with::repairs}},
     {"log_kept_for_followers", PropertyGroup::storage, "liveness",
-     "A leader keeps the entries that an answering follower lacks, up to eight segments besides "
-     "those that were written during an install, unless one of the two lacks room.",
+     "A leader retains the entries that a responsive follower lacks, up to eight segments plus "
+     "those written during a snapshot transfer, unless either node is short of disk space.",
      {PropertyFamily::full, 40, with::snapshots, reasons(little_room)}},
     {"kept_for_others", PropertyGroup::storage, "liveness",
-     "The log and the emptied files that a leader keeps for followers stay within the bounds of "
-     "docs/run/STORAGE.md. The log is not judged in a step that writes a batch, nor while a node "
-     "that repairs knows no leader.",
+     "The log segments and obsolete files that a leader retains for followers stay within the "
+     "limits in docs/run/STORAGE.md. The log is not checked in a step that writes a batch, or "
+     "while a node with `repairs` knows no leader.",
      {PropertyFamily::full, 90, with::snapshots}},
     {"drop_leaves_majority", PropertyGroup::storage, "safety",
-     "A node drops its data for room only if a majority that has not dropped theirs holds its "
-     "committed entries. A leader allows that only while such a majority answers it.",
+     "A node discards its data to free disk space only if a majority still holds its committed "
+     "entries. A leader permits this only while that majority is responsive.",
      {PropertyFamily::full, 10, with::weak_disks}},
     {"hint_copy_is_used", PropertyGroup::storage, "liveness",
-     "A node tries the copy of a damaged hint before it refuses to take part.",
+     "A node tries the redundant copy of a corrupt hint file before it refuses to participate.",
      {PropertyFamily::full, 5, with::rebuilds}},
     {"acknowledged_survives", PropertyGroup::storage, "safety",
      "Every applied entry is a command that a client sent.",
      {PropertyFamily::raft, 90},
      {16, "section 5.3: a committed entry is durable"}},
     {"refusal_without_rot", PropertyGroup::storage, "liveness",
-     "A node refuses to take part only if it has dropped its data for room, or if the simulator "
-     "did the damage that the node names. From snowflk 0.2 on, a damaged value outside the log "
-     "does not excuse a single node.",
+     "A node refuses to participate only if it has discarded its data to free disk space, or if "
+     "the simulator injected the corruption that it reports. From snowflk 0.2 on, a single-node "
+     "cluster must keep serving despite a corrupt value outside the log.",
      {PropertyFamily::full, 90}},
     {"damaged_frame", PropertyGroup::storage, "safety",
      "A node refuses a frame in which a bit was flipped.",
@@ -368,36 +370,36 @@ inline constexpr auto kProperties = [] {
      "One step does a bounded amount of work, and the node asks to be called again for the rest.",
      {PropertyFamily::full, 90}},
     {"true_deadline", PropertyGroup::storage, "liveness",
-     "A node that has work ready asks to be woken at once. After about one step in 128, a copy "
-     "of a node that has not asked is woken, and must do nothing.",
+     "No missed wake-ups: a node with pending work requests an immediate wake-up. After about one "
+     "step in 128, a copy of a node that requested none is woken, and must do nothing.",
      {PropertyFamily::full, 90}},
     {"spinning_node", PropertyGroup::storage, "liveness",
-     "A node does not ask again and again for a deadline that has passed, and does not take "
-     "100,000 inputs in 10 ms.",
+     "No busy loops: a node does not repeatedly set a timer deadline in the past, and does not "
+     "process 100,000 inputs in 10 ms.",
      {PropertyFamily::any, 90}, {21}},
     {"linearizability", PropertyGroup::clients, "linearizability",
-     "One order of all operations explains every answer and respects real time. A violation "
-     "names the few operations that no order explains.",
+     "The client history is linearizable: some total order of the operations is consistent with "
+     "all replies and with real time. A violation lists a small set of operations that cannot be "
+     "linearized.",
      {PropertyFamily::any, 90, with::any, reasons(search_limit)},
      {15, "section 8: each command takes effect once, before its answer"}},
     {"history_search", PropertyGroup::clients, "",
      "linearizability",
      {PropertyFamily::raft, 90, with::no_type, reasons(search_limit)}},
     {"exactly_once", PropertyGroup::clients, "linearizability",
-     "All attempts of a call in a session get the same reply. For `linearizability` they are one "
-     "operation, so a call that ran twice breaks that. A model of sessions says which entries "
-     "run.",
+     "All retries of a call in a session get the same reply. `linearizability` treats them as one "
+     "operation, so a call that executes twice violates it. A reference model of sessions "
+     "determines which entries execute.",
      {PropertyFamily::full, 50, with::sessions}},
     {"client_order", PropertyGroup::clients, "safety",
-     "Writes that a client sends at once take effect in the order in which it sent them.",
+     "A client's pipelined writes take effect in the order in which it sent them.",
      {PropertyFamily::raft, 90, with::pipelines}, {18}},
     {"convergence", PropertyGroup::after_faults, "liveness",
-     "When the faults have stopped, the cluster comes to one leader, equal logs and answered "
-     "clients within `converge_within`. A change of the members is finished, and removed nodes "
-     "know of their removal. With `repairs` and `compacts`, damaged nodes must be back too. A "
-     "state that the simulator has changed must have been found, and all nodes must agree again; "
-     "the simulator plays the operator for that. If no state is that of a majority, all nodes "
-     "must say so and go on serving.",
+     "Within `converge_within` after faults stop, the cluster has one leader, identical logs and "
+     "no waiting clients. Any membership change has completed, and removed nodes know of their "
+     "removal. With `repairs` and `compacts`, corrupted nodes must have recovered too. Injected "
+     "state divergence must have been detected and resolved, with the simulator acting as the "
+     "operator. If no state has a majority, all nodes must report that and keep serving.",
      {PropertyFamily::any, 90, with::any, reasons(beyond_bounds, no_majority)},
      {7, "Figure 2, Rules for Servers (sections 5.2, 5.3): elections repeat after random "
          "timeouts, and a leader sends entries until each follower has them"}},
@@ -409,59 +411,62 @@ inline constexpr auto kProperties = [] {
      "After the cluster has converged, every healthy node takes a write and answers reads.",
      {PropertyFamily::full, 90, with::any, reasons(no_majority)}},
     {"rest", PropertyGroup::after_faults, "liveness",
-     "A cluster at rest stays within the bounds of docs/test/CHECKS.md on files, messages, disk "
+     "A quiescent cluster stays within the limits in docs/test/CHECKS.md on files, messages, disk "
      "operations and response times.",
      {PropertyFamily::full, 50, with::any, kNotQuiescent}},
     {"space_at_rest", PropertyGroup::after_faults, "",
      "rest",
      {PropertyFamily::full, 30, with::snapshots, kNotQuiescent | reasons(disk_errors)}},
     {"same_knowledge", PropertyGroup::after_faults, "safety",
-     "At rest, all nodes agree on the state of the type, the digest, the number and size of the "
-     "keys, the version, the sessions, the configuration, and the members' directories. One node "
-     "is then cut off and loses power. It must come back with all this, with its vote, its log "
-     "and its snapshot, and with the right values.",
+     "In a quiescent cluster, all nodes agree on the state machine's state, the digest, the "
+     "number and size of keys, the version, the sessions, the configuration and the directory "
+     "ids. One node is then isolated and loses power. It must recover all of this, as well as its "
+     "vote, log, snapshot and values.",
      {PropertyFamily::full, 50, with::any, kNotQuiescent}},
     {"repair_in_place", PropertyGroup::after_faults, "liveness",
-     "At rest, one bit flips on a follower, in a recent entry or in an older value. The node "
-     "must restore that byte with a peer's copy. A rebuild from a snapshot does not count: it "
-     "would hide a repair that never works.",
+     "In a quiescent cluster, a bit is flipped in a follower's recent entry or older value. The "
+     "node must restore that byte from a peer. A rebuild from a snapshot does not count, because "
+     "it would mask a broken in-place repair.",
      {PropertyFamily::full, 20, with::repairs, kNotQuiescent | reasons(too_few_members)}},
     {"memory", PropertyGroup::after_faults, "liveness",
-     "At rest, no part of a node's state is larger than docs/test/CHECKS.md allows.",
+     "In a quiescent cluster, no part of a node's state is larger than docs/test/CHECKS.md "
+     "allows.",
      {PropertyFamily::full, 50, with::any, kNotQuiescent}},
     {"little_room", PropertyGroup::after_faults, "liveness",
-     "If the run had a `capacity_bytes` or a `weak_capacity_bytes`, the disks are made nearly "
-     "full at rest. Each node still does the merges that fit, and many deletions do not stop the "
-     "cluster. From snowflk 0.2 on, a follower that was full and fell behind comes back when "
-     "the keys are deleted.",
+     "If the run set `capacity_bytes` or `weak_capacity_bytes`, the disks of the quiescent "
+     "cluster are nearly filled. Each node must still run the merges that fit, and mass deletions "
+     "must not block the cluster. From snowflk 0.2 on, a follower that fell behind with a full "
+     "disk catches up once the keys are deleted.",
      {PropertyFamily::full, 50, with::small_disks, kNotQuiescent}},
     {"timely_expiry", PropertyGroup::after_faults, "liveness",
-     "At rest, a key counts down, expires in time without a write, and is erased on all nodes. "
-     "From snowflk 0.3 on, a restart of all nodes gives it at most a second more, and the time "
-     "of the log then reaches that of the clocks.",
+     "In a quiescent cluster, a key's TTL counts down, and the key expires on time without "
+     "further writes and is erased on all nodes. From snowflk 0.3 on, restarting all nodes "
+     "extends a TTL by at most a second, and log timestamps then catch up with the wall clocks.",
      {PropertyFamily::full, 50, with::deadlines, kNotQuiescent | reasons(no_answer)}},
     {"whole_scan", PropertyGroup::after_faults, "safety",
-     "At rest, a scan that asks one member after another returns each key exactly once.",
+     "In a quiescent cluster, a scan that sends each call to the next member returns every key "
+     "exactly once.",
      {PropertyFamily::full, 50, with::deadlines, kNotQuiescent | reasons(no_answer)}},
     {"connection_order", PropertyGroup::after_faults, "safety",
-     "Connections that pipeline WATCH, MULTI, EXEC and WAIT by the server's rules lose no "
-     "update, are not aborted without a conflict, read their own writes, and get a true count.",
+     "Connections that pipeline WATCH, MULTI, EXEC and WAIT under the server's ordering rules "
+     "lose no updates, abort only on conflict, read their own writes, and get an accurate count "
+     "from WAIT.",
      {PropertyFamily::full, 20, with::connections,
       reasons(no_answer, other_faults)}, {}, "whole_scan"},
     {"expectation", PropertyGroup::simulator, "safety",
      "Each `expect` of the scenario holds."},
     {"until", PropertyGroup::simulator, "liveness",
-     "Each `until` of the scenario comes in time."},
+     "Each `until` condition of the scenario is met before its timeout."},
     {"verdict", PropertyGroup::simulator, "safety",
-     "A control ends in the violation that it names."},
+     "A scenario that expects a violation (a negative control) ends in that violation."},
     {"script", PropertyGroup::simulator, "mistake",
-     "Each step of the scenario can be carried out."},
+     "Each step of the scenario can be executed."},
     {"determinism", PropertyGroup::simulator, "determinism",
      "A seed that runs twice gives the same digest."},
     {"world_as_value", PropertyGroup::simulator, "determinism",
      "A run that continues from a copy of its world ends like the run itself."},
     {"journal", PropertyGroup::simulator, "safety",
-     "A node that repeats a journal does what it did when it was recorded."},
+     "A node that replays a journal behaves as it did when the journal was recorded."},
     {"assertion", PropertyGroup::simulator, "assertion",
      "No assertion fails. When several seeds run, a step of a node that hangs for 15 to 30 CPU "
      "seconds counts as a failed assertion."},
@@ -479,7 +484,7 @@ inline constexpr auto kCountedProperties = [] {
   return rows;
 }();
 
-/// Null if there is none.
+/// Returns null if no property has this name.
 constexpr const PropertyRow* find_property(std::string_view name) {
   for (const PropertyRow& row : kProperties) {
     if (row.name == name) return &row;
@@ -487,7 +492,8 @@ constexpr const PropertyRow* find_property(std::string_view name) {
   return nullptr;
 }
 
-/// A property with its kind, by default the first in its row. An undeclared name does not compile.
+/// A property name and violation kind, by default the first kind declared for the property. An
+/// undeclared name does not compile.
 struct ViolatedProperty {
   consteval ViolatedProperty(const char* wanted)  // NOLINT(google-explicit-constructor)
       : name(find_property(wanted)->name) {
@@ -508,10 +514,10 @@ struct ViolatedProperty {
 [[gnu::cold]] Violation violation_of(ViolatedProperty property, std::string message,
                                      std::string_view rule = {});
 
-/// Empty if the paper has none.
+/// The matching rule of the Raft paper, or empty if there is none.
 std::string_view paper_rule_of(std::string_view property);
 bool can_be_waived(std::string_view property);
-/// The names of all these, with commas.
+/// A comma-separated list of the properties that can be waived.
 std::string waivable_properties();
 
 }  // namespace snowflk::sim

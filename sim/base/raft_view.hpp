@@ -1,4 +1,4 @@
-// What every kind of node shows of its Raft. Stories, pages, faults and convergence read this.
+// The Raft state that any node exposes to reports, fault injection and convergence checks.
 #pragma once
 
 #include <optional>
@@ -7,17 +7,17 @@
 
 namespace snowflk::sim {
 
-/// It borrows the log until the node's next step.
+/// `log` is valid until the node's next step.
 struct RaftView {
   raft::Role role = raft::Role::follower;
   Term term;
   NodeId vote;
-  NodeId leader;  // nobody: not known
+  NodeId leader;  // unset if unknown
   LogIndex commit;
   const raft::Log* log = nullptr;  // never null
 };
 
-/// Nothing for null.
+/// Returns nullopt if `raft` is null.
 inline std::optional<RaftView> view_of(const raft::Raft* raft) {
   if (raft == nullptr) return std::nullopt;
   return RaftView{.role = raft->role(),

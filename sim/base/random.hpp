@@ -1,7 +1,8 @@
-// The randomness of a world: a stream for each purpose, so that no draw changes another's.
+// A world's random number streams. Each purpose has its own, so that consuming a number for one
+// purpose does not affect the others.
 //
-// A stream is keyed by (seed, who, purpose). The number of a purpose never changes and is never
-// reused, so the digests of old seeds stay.
+// A stream is keyed by (seed, entity, purpose). Purpose ids are never changed or reused, which
+// keeps the digests of existing seeds stable.
 #pragma once
 
 #include <bit>
@@ -10,15 +11,15 @@
 
 namespace snowflk::sim {
 
-/// The newest generator version. What a seed draws in a version never changes; new draws need a new
-/// version.
+/// The newest version of the world generator. The world for a given seed and version never changes,
+/// so any new random choice needs a new version.
 inline constexpr u32 kGeneratorVersion = 14;
 
 enum class Stream : u8 {
   schedule = 1,  // the order of events at one instant
-  entropy = 2,   // what a booting node is given
+  entropy = 2,   // the seed passed to a booting node
   clock = 3,     // offset, drift, jumps
-  loss = 10,     // per link, from here to delay_client
+  loss = 10,     // per link, through `shuffle`
   duplicate = 11,
   reorder = 12,
   delay = 13,
@@ -30,21 +31,21 @@ enum class Stream : u8 {
   straggler = 19,     // per link
   late_answer = 25,   // per link
   impossible = 26,    // per link
-  disk_latency = 20,  // per node, from here to rot
+  disk_latency = 20,  // per node, through `rot`
   disk_error = 21,
   disk_crash = 22,
   disk_writeback = 23,
   rot = 24,
-  fault_time = 30,  // per class of faults, from here to fault_length
+  fault_time = 30,  // per fault class, through `fault_length`
   fault_place = 31,
   fault_length = 32,
   restart = 33,       // per node
-  client_think = 40,  // per client, from here to client_command
+  client_think = 40,  // per client, through `client_value`
   client_node = 41,
   client_command = 42,
   client_value = 43,
-  healing = 34,  // per run: who is left out of it
-  swarm = 50,    // per run, from here on
+  healing = 34,  // per run: which nodes stay faulty
+  swarm = 50,    // per run, like the following streams
   swarm_lite = 51,
   swarm_beyond = 52,
   swarm_second = 53,  // what generator version 2 adds
@@ -66,7 +67,7 @@ enum class Stream : u8 {
   settings = 94,      // per start of a node
   hunt = 95,
   swarm_type_versions = 90,
-  aim = 35,           // per run: which events get an aimed fault
+  aim = 35,           // per run: which events trigger a targeted fault
   priorities = 60,    // per run
   crash_points = 61,  // per event
 };
@@ -78,19 +79,19 @@ constexpr Prng stream_of(u64 seed, u64 who, Stream purpose) {
 
 inline constexpr u64 kMillion = 1'000'000;
 
-/// True for `ppm` of a million draws. Draws nothing when `ppm` is 0: a class that is off costs
-/// nothing. With the draw inlined, the division is one by a constant.
+/// Returns true with probability `ppm` / 10^6. Consumes no random number if `ppm` is 0, so disabled
+/// faults cost nothing. Flattening lets the compiler divide by a constant.
 [[gnu::flatten]] constexpr bool happens(Prng& prng, u32 ppm) {
   return ppm != 0 && prng.chance(Ratio{.numerator = ppm, .denominator = kMillion});
 }
 
-/// A random waiting time around `mean`, at most 44 times as long: the number of tails before the
-/// first head, plus a uniform part of one more toss. Only integers decide. REQUIRES: 0 <= mean.
+/// Returns a roughly exponential delay with the given mean, at most 44 times as long. It is a
+/// geometric sample plus a uniform fraction, in integer arithmetic. REQUIRES: 0 <= mean.
 [[gnu::flatten]] constexpr Duration geometric(Prng& prng, Duration mean) {
   SNOWFLK_ASSERT(mean.value >= 0);
   if (mean.value == 0) return Duration{0};
   const u64 tosses = prng.next();
-  const u64 fraction = prng.next() >> 48;  // of 65536
+  const u64 fraction = prng.next() >> 48;  // in units of 1/65536
   const u64 tails = static_cast<u64>(std::countr_zero(tosses | (1ULL << 63)));
   const u64 units = (tails << 16) + fraction;  // in 1/65536 of a toss; below 2^22
   constexpr u64 kUnitsPerMean = 3 * u64{32768};

@@ -1,7 +1,7 @@
-// The record of one event of a world: what happened, to which node, why, and what came of it.
+// The record of one simulation event: its type, node, cause and effects.
 //
-// Each kind is a described struct: traces, stories and JSON are made from one list of fields. A
-// record borrows from its world and is valid until the next step.
+// Each event type declares its fields once, and traces, stories and JSON are generated from that
+// list. A record borrows from its world and is valid until the next step.
 #pragma once
 
 #include <span>
@@ -19,22 +19,22 @@
 
 namespace snowflk::sim {
 
-// ---- A node's life --------------------------------------------------------------------------
+// ---- Node lifecycle -------------------------------------------------------------------------
 
 SNOWFLK_ENUM(CrashKind,
              process,  // kill -9: the page cache stays
              machine   // power failure: each unsynced sector is old or new
 );
 
-/// The lanes of a disk as bits, by the number of bitcask::Lane.
+/// Bitmask of all disk write queues, indexed by `bitcask::Lane`.
 inline constexpr u8 kAllLanes = (1U << bitcask::kLaneCount) - 1;
 
-/// What a power cut leaves of unsynced data. Only scripts ask for others than `drawn`.
+/// What happens to unsynced data in a power failure. Only scripts override `drawn` (random).
 SNOWFLK_ENUM(Unsynced, drawn, lost, kept, chosen);
 
 struct NodeBooted {
   static constexpr std::string_view kName = "node_booted";
-  u32 start = 0;  // how often it was started, this time included
+  u32 start = 0;  // number of starts, including this one
   SNOWFLK_FIELDS(NodeBooted, start);
 };
 struct NodeCrashed {
@@ -64,11 +64,10 @@ struct FrameDelivered {
   u32 size = 0;
   bool damaged = false;  // a bit was flipped on the way
   i64 ahead = 0;         // how many versions its sender is ahead of the node
-  bool foreign = false;  // the node must refuse it: too far ahead or behind, or of a kind that it
-                         // does not know
-  Impossible impossible = Impossible::none;  // came in place of the frame that was sent
+  bool foreign = false;  // must be rejected: incompatible version or unknown type
+  Impossible impossible = Impossible::none;  // set if a forged frame replaced it
   bool is_read = false;                      // Only a node in the phase `running` reads frames.
-  bool is_taken = false;  // The node accepted the sender before the step, which may change that.
+  bool is_taken = false;  // Whether the node accepted this sender before the step.
   SNOWFLK_FIELDS(FrameDelivered, from, size, damaged);
 };
 struct StreamUp {
@@ -83,23 +82,23 @@ struct StreamDown {
   u64 epoch = 0;
   SNOWFLK_FIELDS(StreamDown, peer, epoch);
 };
-/// The links from `from` to `to` are cut, jammed, or open again.
+/// The links from `from` to `to` start dropping messages, start buffering them, or are restored.
 struct LinksChanged {
   static constexpr std::string_view kName = "links_changed";
-  NodeId from;  // nobody: all
-  NodeId to;    // nobody: all
+  NodeId from;  // unset means all nodes
+  NodeId to;    // unset means all nodes
   bool open = false;
   bool jammed = false;
   bool both_ways = false;
   SNOWFLK_FIELDS(LinksChanged, from, to, open, jammed, both_ways);
 };
-/// The nodes whose bits are set reach each other and nobody else.
+/// A partition between the nodes in `side` and all other nodes.
 struct ClusterSplit {
   static constexpr std::string_view kName = "cluster_split";
-  u32 side = 0;  // bit id - 1
+  u32 side = 0;  // node bitmask (bit id - 1)
   SNOWFLK_FIELDS(ClusterSplit, side);
 };
-/// Messages between a node and its clients wait, or no longer.
+/// A partition between a node and its clients begins, or ends if `over`. Messages are buffered.
 struct ClientsCut {
   static constexpr std::string_view kName = "clients_cut";
   bool over = false;
@@ -110,7 +109,7 @@ struct PowerCut {
   static constexpr std::string_view kName = "power_cut";
   static constexpr auto fields() { return field_list(); }
 };
-/// All faults end: links open, disks have space, nodes that are down come back.
+/// All faults end: partitions heal, disks have free space, and crashed nodes restart.
 struct Healed {
   static constexpr std::string_view kName = "healed";
   static constexpr auto fields() { return field_list(); }
@@ -150,7 +149,7 @@ struct DiskStalled {
   SNOWFLK_FIELDS(DiskStalled, over);
 };
 SNOWFLK_ENUM(DiskPart, log, background, reads);
-/// One part of a disk stalls for `length`, and the others go on.
+/// One disk queue stalls for `length` while the others keep working.
 struct LaneStalled {
   static constexpr std::string_view kName = "lane_stalled";
   DiskPart part = DiskPart::log;
@@ -171,7 +170,7 @@ struct DiskRotted {
 };
 struct ClockJumped {
   static constexpr std::string_view kName = "clock_jumped";
-  Duration by;  // of the wall clock
+  Duration by;  // size of the wall clock jump
   static constexpr auto fields() { return field_list(Field{"by_ns", &ClockJumped::by}); }
 };
 
@@ -181,26 +180,26 @@ struct DriftChanged {
   i64 ppm = 0;
   SNOWFLK_FIELDS(DriftChanged, ppm);
 };
-/// A place of a disk does not read as it was written. Holds all that is needed to repeat the
-/// blemish; the digest covers only the fields.
+/// A sector fault was injected. The record suffices to replay the fault; only the members in
+/// SNOWFLK_FIELDS enter the digest.
 struct DiskBlemished {
   static constexpr std::string_view kName = "disk_blemished";
   SectorFaultKind kind = SectorFaultKind::bad_sector;
   bitcask::FileId file;
   u64 offset = 0;
-  u8 sectors = 0xff;           // of the page at `offset`, a bit each
+  u8 sectors = 0xff;           // bitmask of affected sectors in the page at `offset`
   bool once = false;           // gone after the first read that touches it
   bitcask::FileId other = {};  // the other page of a misdirected read or write
   u64 other_offset = 0;
   SNOWFLK_FIELDS(DiskBlemished, kind, file, offset);
 };
-/// The machine lost its power, and comes back without a durable file.
+/// A power failure that also destroys a durable file.
 struct FileLost {
   static constexpr std::string_view kName = "file_lost";
   bitcask::FileId file;
   SNOWFLK_FIELDS(FileLost, file);
 };
-/// The machine lost its power, and comes back with a damaged range in a file.
+/// A power failure that also corrupts a range of a file.
 struct RangeDamaged {
   static constexpr std::string_view kName = "range_damaged";
   RangeFault fault = RangeFault::zeroed;
@@ -215,13 +214,13 @@ inline std::string describe_range(const RangeDamaged& range) {
          " from byte " + std::to_string(range.offset) +
          (range.bytes == 0 ? " on" : " for " + std::to_string(range.bytes) + " bytes");
 }
-/// The process has ended, and all its files are gone.
+/// The process was killed and its data directory erased.
 struct NodeWiped {
   static constexpr std::string_view kName = "node_wiped";
   static constexpr auto fields() { return field_list(); }
 };
 
-/// What is done to a node behind its back (sim/systems/full/faults/tampering.hpp).
+/// Changes made to a node's data without its knowledge (sim/systems/full/faults/tampering.hpp).
 SNOWFLK_ENUM(Tampering, copy, roll_back, diverge);
 struct NodeTampered {
   static constexpr std::string_view kName = "node_tampered";
@@ -229,16 +228,16 @@ struct NodeTampered {
   SNOWFLK_FIELDS(NodeTampered, how);
 };
 
-/// The process has ended, if it ran; the next one has another version.
+/// The node was killed, if it was running, and will restart with another version.
 struct NodeUpgraded {
   static constexpr std::string_view kName = "node_upgraded";
-  i64 version = 0;  // how many minors it is ahead of this build
+  i64 version = 0;  // protocol version offset (sim/base/versions.hpp)
   SNOWFLK_FIELDS(NodeUpgraded, version);
 };
 
-// ---- Shapes of the network ------------------------------------------------------------------
+// ---- Partial partitions ---------------------------------------------------------------------
 
-/// The network takes a shape, or loses it; `node` is the bridge, or the one with a single friend.
+/// A partial partition begins or ends. `node` is the bridge, or the node with only one peer.
 struct ClusterShaped {
   static constexpr std::string_view kName = "cluster_shaped";
   NetworkShape shape = NetworkShape::bridge;
@@ -246,7 +245,7 @@ struct ClusterShaped {
   bool over = false;
   SNOWFLK_FIELDS(ClusterShaped, shape, node, over);
 };
-/// One node of a swizzle is cut off or jammed, or joined again.
+/// A node is isolated or reconnected as part of a rolling partition (swizzle).
 struct Swizzled {
   static constexpr std::string_view kName = "swizzled";
   NodeId node;
@@ -255,11 +254,11 @@ struct Swizzled {
   SNOWFLK_FIELDS(Swizzled, node, jammed, over);
 };
 
-/// The links from `from` to `to` lose all messages of one kind, or no longer.
+/// The links from `from` to `to` start or stop dropping all messages of one type.
 struct KindLost {
   static constexpr std::string_view kName = "kind_lost";
-  NodeId from;  // nobody: all
-  NodeId to;    // nobody: all
+  NodeId from;  // unset means all nodes
+  NodeId to;    // unset means all nodes
   wire::FrameKind message = wire::kKindOf<raft::RequestVote>;
   bool over = false;
   SNOWFLK_FIELDS(KindLost, from, to, message, over);
@@ -274,7 +273,7 @@ struct Invoked {
   OperationId operation;
   SNOWFLK_FIELDS(Invoked, client, operation);
 };
-/// The operation ends: the client has its answer, or gives up.
+/// An operation completes with a reply, a timeout or a connection error.
 struct Returned {
   static constexpr std::string_view kName = "returned";
   u32 client = 0;
@@ -289,11 +288,11 @@ struct RequestArrived {
   u64 connection = 0;
   SNOWFLK_FIELDS(RequestArrived, client, operation);
 };
-/// The node hears that a client has left.
+/// The node is notified that a client has disconnected.
 struct ClientLeft {
   static constexpr std::string_view kName = "client_left";
   u32 client = 0;
-  u64 connection = 0;  // The client may have asked on a newer one already.
+  u64 connection = 0;  // The client may already be using a newer connection.
   SNOWFLK_FIELDS(ClientLeft, client);
 };
 /// The client notices that its connection is gone.
@@ -303,9 +302,9 @@ struct ConnectionLost {
   SNOWFLK_FIELDS(ConnectionLost, client);
 };
 
-// ---- The healing ----------------------------------------------------------------------------
+// ---- Permanent faults -----------------------------------------------------------------------
 
-/// The node stays in this fault from now on, also when all others are healed.
+/// The node gets a permanent fault, which persists after all other faults are healed.
 struct NodeLeftOut {
   static constexpr std::string_view kName = "node_left_out";
   LastingFault fault = LastingFault::down;
@@ -316,20 +315,20 @@ struct NodeLeftOut {
 
 /// An input that a script gives to a node.
 SNOWFLK_ENUM(ScriptedInput,
-             deadline,  // its deadline passes
-             stop,      // leave cleanly
-             campaign,  // stand for election at once, without a pre-vote
+             deadline,  // fire the node's timer
+             stop,      // shut down gracefully
+             campaign,  // start an election immediately, without a pre-vote
              compact    // take a snapshot, and merge files
 );
-/// The script gave the node an input that comes from nowhere else.
+/// A script has injected an input into the node.
 struct InputGiven {
   static constexpr std::string_view kName = "input_given";
   ScriptedInput input = ScriptedInput::stop;
-  LogIndex up_to = {};  // of node::Compact; not a field
+  LogIndex up_to = {};  // argument of node::Compact; not serialized
   SNOWFLK_FIELDS(InputGiven, input);
 };
 
-/// The index of an alternative is part of digests, so a new one comes last.
+/// The variant index enters digests, so append new alternatives at the end.
 using Happening =
     std::variant<PowerCut, Healed, ClientsCut, NodeBooted, NodeCrashed, NodePaused, NodeResumed,
                  DeadlineReached, FrameDelivered, StreamUp, StreamDown, LinksChanged, ClusterSplit,
@@ -339,35 +338,35 @@ using Happening =
                  NodeLeftOut, NodeUpgraded, KindLost, InputGiven, NodeTampered, LaneStalled,
                  RangeDamaged>;
 
-/// What became of a frame that the step sent.
+/// What the network did with a sent frame.
 SNOWFLK_ENUM(Fate, sent,
-             lost,        // by chance, or because the link loses this kind
+             lost,        // by random loss, or by a fault that drops this message type
              queue_full,  // a full link dropped it
              cut,         // the stream was not up
-             held         // by a script
+             held         // intercepted by a script
 );
 struct SendNote {
   Fate fate = Fate::sent;
-  u32 copies = 1;        // of sent: how many are under way
-  VirtualTime due = {};  // of sent: when the last copy reaches the other end
+  u32 copies = 1;        // if sent: number of copies in flight
+  VirtualTime due = {};  // if sent: arrival time of the last copy
 };
 
 struct StepRecord {
   EventId event;
-  EventId cause;  // the event that led to this one; zero: none did
+  EventId cause;  // the event that caused this one, or zero
   VirtualTime at;
-  NodeId node;  // to whom it happened; nobody: to a client or to the cluster
+  NodeId node;  // the affected node; unset for client and cluster events
   Happening what;
-  bool stepped = false;                    // it was an input to `node`, and `effects` came of it
+  bool stepped = false;                    // `node` processed an input and produced `effects`
   bool booted = false;                     // the first step of an incarnation
-  bool stopped = false;                    // with this event the incarnation ended: crash or halt
-  bool aimed = false;                      // a fault that waited for a rare event
-  Bytes bytes;                             // of a frame; else empty
-  bitcask::DiskReadId read;                // of a read; unique only within an incarnation
-  u64 brought = 0;                         // of a read: how many bytes it returned
+  bool stopped = false;                    // the node crashed or halted in this event
+  bool aimed = false;                      // a targeted fault, triggered by a rare event
+  Bytes bytes;                             // the delivered frame, if any
+  bitcask::DiskReadId read;                // id of a completed read; unique until a restart
+  u64 brought = 0;                         // bytes returned by a completed read
   const node::Effects* effects = nullptr;  // never null; empty unless `stepped`
   std::span<const SendNote> notes;         // as many as effects->sends, or none
-  std::string_view kept;                   // of a power cut with Unsynced::chosen; else empty
+  std::string_view kept;                   // for Unsynced::chosen: the data that survived
 };
 
 }  // namespace snowflk::sim

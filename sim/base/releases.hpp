@@ -1,4 +1,4 @@
-// The releases that a world can run. Users read their names instead of minors of the wire format.
+// Maps wire protocol versions to the release names that users see.
 #pragma once
 
 #include <array>
@@ -13,7 +13,7 @@ namespace snowflk::sim {
 inline constexpr std::array<std::string_view, 3> kReleases{"0.1", "0.2", "0.3"};
 static_assert(kOldestMinor + kReleases.size() - 1 == wire::kFrameMinor, "name the new release");
 
-/// "snowflk 0.2". Simulated nodes may also run a minor that no release has.
+/// Returns, for example, "snowflk 0.2". Simulated nodes may also run unreleased protocol versions.
 inline std::string release_text(u32 minor) {
   if (minor < kOldestMinor) return "an early snowflk";
   if (minor > wire::kFrameMinor) return "a future snowflk";

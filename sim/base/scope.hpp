@@ -12,12 +12,12 @@
 
 namespace snowflk::sim {
 
-/// Each stage has all that those before it have.
+/// Each stage includes all earlier stages.
 enum class Stage : u8 { elections, replication, crashes, everything };
 inline constexpr auto kStageWords =
     std::to_array<std::string_view>({"elections", "replication", "crashes", "everything"});
 
-/// A time scale is the length of a system's longest timeout. The generator draws for this one.
+/// A system's time scale is its longest timeout. Generated durations assume this default.
 inline constexpr Duration kDefaultTimeScale = milliseconds(150);
 inline constexpr Duration kTimeScaleMax = seconds(600);
 inline constexpr u32 kFirstScaledGenerator = 14;
@@ -38,7 +38,7 @@ struct Scope {
   [[nodiscard]] bool is_scaled() const {
     return time_scale != Duration{0} && time_scale != kDefaultTimeScale;
   }
-  /// Converts a duration that suits the default time scale.
+  /// Converts a duration from the default time scale to `time_scale`.
   [[nodiscard]] Duration scaled(Duration span) const {
     constexpr i64 kUnit = milliseconds(1).value;
     return is_scaled() ? span / (kDefaultTimeScale.value / kUnit) * (time_scale.value / kUnit)

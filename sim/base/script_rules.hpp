@@ -16,11 +16,11 @@ struct RunState;
 struct Step;
 }  // namespace scenario
 
-inline constexpr const char* kKeyNeedsUserCode = "this key needs a Raft of yours";
+inline constexpr const char* kKeyNeedsUserCode = "this key needs a user-supplied Raft";
 
 class ScriptRules : public Polymorphic {
  public:
-  // The parser asks these three. The result is an error message, or empty.
+  // The scenario parser calls the next three. Each returns an error message, or empty if valid.
   /// For the keys of a Scope, and for "snapshot" in a starting log.
   [[nodiscard]] virtual std::string unsupported_key(std::string_view key) const = 0;
   [[nodiscard]] virtual std::string unsupported_step(const scenario::Step& /*step*/,
@@ -45,7 +45,7 @@ class ScriptRules : public Polymorphic {
     return R"({"leaders_per_term_max": 1})";
   }
 
-  /// Why `node` cannot execute a `propose` or a `compact` now; empty: it can.
+  /// Returns why `node` cannot execute a `propose` or `compact` step now, or empty if it can.
   [[nodiscard]] virtual std::string_view obstacle(const scenario::RunState& /*run*/,
                                                   const scenario::Step& /*step*/,
                                                   NodeId /*node*/) const {
@@ -54,9 +54,9 @@ class ScriptRules : public Polymorphic {
   /// False if the simulator cannot tell whether `campaign` fires an election timer.
   [[nodiscard]] virtual bool reports_election_timeouts() const { return true; }
   // A result of false means that the run has a violation.
-  /// Completes the nodes' starting state, and hands the script what it schedules manually.
+  /// Finishes setting up the nodes, and enables the manual scheduling that the scenario requests.
   virtual bool prepare_script(scenario::RunState& run) const;
-  /// Lets the next deadline of `node` pass. By default, the node's clock jumps there.
+  /// Fires the next timer of `node`. By default, this advances the node's clock to the deadline.
   virtual bool wake(scenario::RunState& run, const scenario::Step& step, NodeId node) const;
 };
 

@@ -1,7 +1,7 @@
-// What a check sees of one step of one node: its events, its messages, and its log after the step.
+// A checker's view of one node step: the events, the messages, and the log after the step.
 //
-// Everything is borrowed for the duration of observe(). A check copies what it needs, so that it
-// stays a value and can be forked with the world.
+// All data is borrowed for the duration of `observe()`. A checker must copy what it keeps, because
+// checkers are copied when a world is forked.
 #pragma once
 
 #include <optional>
@@ -26,44 +26,44 @@ namespace snowflk::sim {
 
 struct StepView {
   NodeId node;
-  Instant at;     // virtual time, the world's
+  Instant at;     // global virtual time
   u64 event = 0;  // the world's id of this step's event
   std::span<const node::Event> events;
   std::span<const node::Send> sends;
   std::span<const node::Reply> replies;
   std::span<const bitcask::DiskRead> reads;
-  std::span<const node::Halt> halt;  // at most one
-  NodeId heard_from;                 // who sent the frame that this step took in; nobody: no frame
-  Bytes heard;                       // that frame, as it arrived
-  bool heard_wrong = false;          // the node must refuse it: it is damaged or foreign
-  Impossible impossible = Impossible::none;  // came in place of that frame, which is then empty
+  std::span<const node::Halt> halt;          // at most one
+  NodeId heard_from;                         // sender of the frame received in this step, if any
+  Bytes heard;                               // the received frame
+  bool heard_wrong = false;                  // the frame is corrupt or incompatible
+  Impossible impossible = Impossible::none;  // if the frame was forged; no bytes are set then
   u64 client_events = 0;                     // the length of the clients' history so far
   Term term;                                 // the node's current term; zero until it runs
-  NodeId voted_for;                          // in that term
+  NodeId voted_for;                          // its vote in `term`
   raft::Role role = raft::Role::follower;
   LogIndex commit;                // its commitIndex
   LogIndex applied;               // the last entry that its state machine has applied
   Instant clock;                  // the node's own monotonic clock
-  WallTime wall;                  // and its wall clock
-  Instant deadline = kNever;      // when it must be stepped at the latest, by that clock
+  WallTime wall;                  // the node's wall clock
+  Instant deadline = kNever;      // the next timer deadline, on the monotonic clock
   bool told_to_campaign = false;  // a script ordered an election without a pre-vote
   bool told_to_stop = false;
-  bool booted = false;       // This is the first step of its process.
-  bool undisturbed = false;  // so far no process crashed, no link was cut, and no order was forced
-  bool began_anew = false;   // if it has started in this step: with a new directory
-  bool rolled_back = false;  // its directory was ever set back to an older copy
-  bool lost_directory = false;           // it has had another directory, or another id of it
-  bool any_diverged = false;             // the state of some node was ever changed behind its back
-  bool disk_harmed = false;              // its disk was ever damaged, or has failed a read
-  bool disk_reads = false;               // a read of its disk is under way
-  bool writes_pending = false;           // of a user's Raft: a write has not completed
-  bool woken_in_vain = false;            // a deadline woke it, and the next has passed too
-  std::optional<u64> task;               // if so: a number that changes with each background task
-  u64 task_steps = 0;                    // and how many steps one may take
-  const raft::Log* log = nullptr;        // null until the node runs
-  const raft::Raft* raft = nullptr;      // likewise, and for a user's Raft
-  const node::Node* state = nullptr;     // of a whole node; null also in tests that need no node
-  CheckedProperties* checked = nullptr;  // null: nobody counts
+  bool booted = false;                // This is the first step of its process.
+  bool undisturbed = false;           // no crash so far, and no active partition or PCT scheduling
+  bool began_anew = false;            // its latest start was the first with a new data directory
+  bool rolled_back = false;           // its data directory was ever restored from a stale copy
+  bool lost_directory = false;        // it has ever lost its data directory or directory id
+  bool any_diverged = false;          // state divergence was ever injected into any node
+  bool disk_harmed = false;           // its disk was ever damaged, or has failed a read
+  bool disk_reads = false;            // a disk read is in flight
+  bool writes_pending = false;        // for a user's Raft: a write is in flight
+  bool woken_in_vain = false;         // a timer fired, and the new deadline is already due
+  std::optional<u64> task;            // with `woken_in_vain`: identifies the background task
+  u64 task_steps = 0;                 // the maximum number of steps for `task`
+  const raft::Log* log = nullptr;     // null until the node runs
+  const raft::Raft* raft = nullptr;   // null until the node runs, and for a user's Raft
+  const node::Node* state = nullptr;  // set only for full nodes
+  CheckedProperties* checked = nullptr;  // null if property coverage is not recorded
 
   void note_checked(Property property) const {
     if (checked != nullptr) checked->note(property);
@@ -73,14 +73,14 @@ struct StepView {
   }
 };
 
-/// What a step costs the simulator: 1, and more for each entry and for the bytes that it moves.
+/// Estimates the CPU cost of a step: 1, plus terms for its events and the bytes that it moves.
 u64 work_of(const node::Effects& effects);
 
-/// What observe() returns: nothing, or the promise that this step broke.
+/// The result of a checker: a violation, or nullopt if the step is correct.
 using Finding = std::optional<Violation>;
 
-/// As std::visit, but with no table of functions. So an alternative that `visit` ignores costs
-/// nothing, and a check ignores nearly all.
+/// Like std::visit, but without a jump table, so ignored alternatives compile to nothing. Checkers
+/// ignore most event types.
 template <class Visit, class... Ts>
 [[gnu::always_inline]] inline void visit_inline(const std::variant<Ts...>& value, Visit&& visit) {
   ((std::holds_alternative<Ts>(value) ? void(visit(*std::get_if<Ts>(&value))) : void()), ...);
@@ -110,22 +110,22 @@ bool has_event(std::span<const node::Event> events) {
       events, [](const node::Event& event) { return event_if<T>(event) != nullptr; });
 }
 
-/// Whether the node took in an AppendEntries of its current leader.
+/// Whether the node received an AppendEntries from its current leader in this step.
 bool hears_leader(const StepView& view);
 
-/// Why the node refused the frame that it was given; nothing: it did not.
+/// Returns why the node rejected the received frame, or nullopt if it did not.
 std::optional<wire::FrameFault> frame_refusal(std::span<const node::Event> events);
 
-// These are cold, so that compilers keep the making of a violation out of the code that runs.
+// Marked cold to keep message formatting out of the hot path.
 /// "3" for node 3.
 [[gnu::cold]] inline std::string text_of(NodeId node) { return std::to_string(node.value); }
 [[gnu::cold]] inline std::string entry_text(LogIndex index, Term term) {
   return "entry " + std::to_string(index.value) + " of term " + std::to_string(term.value);
 }
-/// Its message is "node 3 <what> (at 1.234567 s)".
+/// Builds a violation with the message "node 3 <what> (at 1.234567 s)".
 [[gnu::cold]] Violation violation_in(const StepView& view, ViolatedProperty property,
                                      const std::string& what, std::string_view rule = {});
-/// "1.234567 s"
+/// Formats a time as "1.234567 s".
 [[gnu::cold]] std::string text_of(Instant at);
 
 }  // namespace snowflk::sim

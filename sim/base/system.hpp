@@ -63,18 +63,18 @@ struct MeasuredTimeScale {
 
 /// Parameters of the hunt and the shrinker. They affect their speed and yield, but no verdict.
 struct SearchTuning {
-  bool has_profiles = true;        // System::apply_profile() changes worlds.
-  bool prefers_new_seeds = false;  // Coverage is a weak guide.
+  bool has_profiles = true;        // Whether System::apply_profile() has any effect.
+  bool prefers_new_seeds = false;  // Set if coverage guides the search poorly.
   u32 runs_per_determinism_check = 64;
   bool repeats_failures = false;  // to rule out nondeterminism, which cannot be shrunk
-  u32 oldest_changed_minor = 0;   // The ranges of options do not suit earlier releases.
+  u32 oldest_changed_minor = 0;   // Worlds with an older protocol version are not mutated.
   u32 node_probes_ppm = 0;        // NodeTimes::power_trials_ppm in a hunt
   u32 steps_per_work_unit = 1;
-  u32 seeds_per_cut = 24;  // that the shrinker tries for a smaller world
+  u32 seeds_per_cut = 24;  // seeds that the shrinker tries per world reduction
   u32 seeds_per_later_cut = 3;
   u32 long_schedule = 1'500;   // in steps
-  bool shrinks_order = true;   // The shrinker tries to leave the order of events to the world.
-  bool shrinks_timers = true;  // Likewise for timers, even if the failure is one of safety.
+  bool shrinks_order = true;   // The shrinker tries to remove the scripted event order.
+  bool shrinks_timers = true;  // It tries to remove scripted timers, even for safety bugs.
   bool shrinks_by_random_edits = false;
   bool records_final_reads = true;
 };
@@ -83,12 +83,12 @@ class System : public ScriptRules {
  public:
   // ---- Options -------------------------------------------------------------------------------
 
-  /// The generator mode of all its worlds; nothing: the user chooses one.
+  /// The generator mode that this system requires, or nullopt if the user may choose.
   [[nodiscard]] virtual std::optional<Mode> fixed_mode() const { return std::nullopt; }
   [[nodiscard]] virtual bool can_replicate(const machine::Type& /*type*/) const { return true; }
   /// Switches off the options that it does not support.
   virtual void restrict_options(WorldOptions& /*options*/) const {}
-  /// Makes `options` a world of this system.
+  /// Configures `options` to run this system.
   void adopt(WorldOptions& options, const AnyProtocol* user_code) const {
     options.system = this;
     options.user_code = user_code;
@@ -101,14 +101,14 @@ class System : public ScriptRules {
   }
   /// Whether an option has no effect. Summaries, which use these short names, omit it.
   [[nodiscard]] virtual bool ignores_option(std::string_view /*name*/) const { return false; }
-  /// Adapts a world that the generator has drawn.
+  /// Adapts a generated world to this system.
   virtual void adapt_drawn(WorldOptions& /*options*/, const AnyProtocol* /*user_code*/) const {}
   /// Runs a user's nodes to find their time scale. They may crash or hang, so call it in a worker.
   [[nodiscard]] virtual MeasuredTimeScale measure_time_scale(const AnyProtocol* /*user_code*/,
                                                              const Scope& /*scope*/) const {
     return {};
   }
-  /// Fits the durations of a drawn world to the time scale of its scope.
+  /// Rescales the durations of a generated world to the time scale of its scope.
   virtual void apply_time_scale(WorldOptions& /*options*/) const {}
   /// After random changes to the valid world `before`, restores what the system needs to be live.
   virtual void fit_options(const WorldOptions& before, WorldOptions& options) const = 0;
@@ -137,9 +137,9 @@ class System : public ScriptRules {
   /// Null if the system does not support this class.
   [[nodiscard]] virtual const FaultEffect* fault_effect(FaultClass kind) const;
   [[nodiscard]] bool supports(FaultClass kind) const { return fault_effect(kind) != nullptr; }
-  /// Removes from a drawn world the faults that the system need not survive.
+  /// Removes from a generated world the faults that the system need not survive.
   virtual void limit_to_fault_model(WorldOptions& /*options*/) const {}
-  /// Scales a drawn fault to the fault model. False: it must not happen now.
+  /// Adjusts a random fault to the fault model. Returns false to suppress the fault.
   virtual bool admit_fault(const World& /*world*/, Fault& /*fault*/) const { return true; }
   [[nodiscard]] virtual bool may_crash(const World& /*world*/, NodeId /*node*/) const {
     return true;
@@ -153,13 +153,13 @@ class System : public ScriptRules {
   }
   /// The node that half of all faults target; by default the leader.
   [[nodiscard]] virtual NodeId fault_target(const World& world) const;
-  /// Whether a crash may be drawn for this one of the effects in sim/world/plan/traps.hpp.
+  /// Whether random crashes may be placed at this effect (see sim/world/plan/traps.hpp).
   [[nodiscard]] virtual bool has_effect(std::string_view /*effect*/) const { return true; }
-  /// The effect at which the node of a drawn `effect_crash` crashes.
+  /// Chooses the I/O action at which a random `effect_crash` fault crashes its node.
   virtual std::string crash_effect(World& world, const Fault& fault) const;
-  /// How many nodes may stay faulty after the healing.
+  /// How many nodes may stay faulty after the fault phase.
   [[nodiscard]] virtual u32 left_out_max(u32 nodes) const { return (nodes - 1) / 2; }
-  /// Draws those nodes and their faults.
+  /// Chooses the permanently faulty nodes and their faults.
   virtual std::vector<LeftOut> draw_left_out(World& world) const = 0;
 
   // ---- Checking. A result of false means that the run has a violation. -------------------------
@@ -168,9 +168,9 @@ class System : public ScriptRules {
   [[nodiscard]] virtual std::unique_ptr<Checks> make_checks(const WorldOptions& options) const = 0;
   /// Probes copies of the world at the end of the fault phase.
   virtual bool probe_under_faults(scenario::RunState& /*run*/) const { return true; }
-  /// Does what an operator must do before the healing.
+  /// Performs any operator actions that are required before faults are healed.
   virtual bool prepare_healing(scenario::RunState& /*run*/) const { return true; }
-  /// The convergence test, which runs after the healing and until `limit` at most.
+  /// Runs the convergence check after faults are healed, until `limit` at the latest.
   virtual bool converges(scenario::RunState& run, VirtualTime limit) const = 0;
   /// For a convergence test that uses sim/check/convergence.
   [[nodiscard]] virtual const ConvergenceRules& convergence_rules() const;
@@ -185,7 +185,7 @@ class System : public ScriptRules {
   [[nodiscard]] virtual SearchTuning tuning() const = 0;
   /// Concentrates a world of the hunt on one kind of stress. `number` seeds the choice.
   virtual void apply_profile(u32 /*number*/, WorldOptions& /*options*/) const {}
-  /// The hunt's coverage signal for one run; null: it has only that of any Raft.
+  /// Creates a system-specific coverage signal for one run. Null leaves only the generic signals.
   [[nodiscard]] virtual std::unique_ptr<hunt::Coverage> make_coverage() const;
 
   // ---- Commands and reports ------------------------------------------------------------------
@@ -198,7 +198,7 @@ class System : public ScriptRules {
   }
   /// The lines that follow a violation's message.
   [[nodiscard]] virtual std::string notes_on(const Violation& violation) const;
-  /// The states that the nodes promise to report. Null if such nodes report none.
+  /// The coverage states that the user's nodes declare. Null if the system has no such feature.
   [[nodiscard]] virtual const std::vector<std::string>* declared_states(
       const AnyProtocol* /*user_code*/) const {
     return nullptr;
@@ -211,7 +211,7 @@ class System : public ScriptRules {
 
 // sim/systems/registry.cpp defines the following.
 
-/// The system that runs `user_code`. For null, it is that of the mode.
+/// The system that runs `user_code`, or the mode's built-in system if `user_code` is null.
 const System& system_of(const AnyProtocol* user_code, Mode mode = Mode::swarm);
 
 /// An error message if the simulator cannot run `user_code`.

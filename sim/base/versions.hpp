@@ -1,10 +1,10 @@
-// Which version each simulated node runs, and what that means for its frames.
+// Simulates mixed-version clusters.
 //
-// A version is how many minors of the wire format a node is ahead of `base`, the minor of its world
-// (NodeTimes::minor). The core can play an earlier minor, which lacks all that came later:
-// commands, frames, ids of directories (node::Options::version). A minor after this build's is this
-// build with a higher number. Each version above 0 also adds two kinds of frames that no earlier
-// one knows, and ignores them itself.
+// A node's "version" is an offset from `base`, the world's wire protocol version
+// (`NodeTimes::minor`). The core emulates an older protocol version by disabling newer commands,
+// frames and directory ids (`node::Options::version`). A future protocol version is this build with
+// a higher number. Each positive offset also adds two dummy frame types, which older nodes do not
+// know and newer nodes ignore.
 #pragma once
 
 #include <vector>
@@ -14,19 +14,19 @@
 
 namespace snowflk::sim {
 
-/// How far from ours a node of a world may be, either way.
+/// The maximum absolute version offset of a simulated node.
 inline constexpr i64 kVersionsAway = 2;
-static_assert(wire::kFrameMinor >= kVersionsAway, "there is no minor below 0");
+static_assert(wire::kFrameMinor >= kVersionsAway, "protocol versions must not be negative");
 
 inline constexpr std::size_t kMinorOffset = 6;  // in a frame
 
-/// "Two versions that differ by one can talk."
+/// Versions are compatible if they differ by at most one.
 constexpr bool understand(i64 one, i64 other) { return one - other <= 1 && other - one <= 1; }
 
-/// The minor of the wire format that a node of `version` speaks.
+/// Converts a version offset to an absolute wire protocol version.
 constexpr u16 minor_of(u32 base, i64 version) { return static_cast<u16>(i64{base} + version); }
 
-/// Whether a node of this minor stores the ids of directories, repairs damage and keeps a reserve.
+/// Whether this protocol version has directory ids, corruption repair and reserved disk space.
 constexpr bool has_ids(u16 minor) { return minor >= wire::kSinceOf<wire::Introduction>; }
 
 /// The version of the frame's sender. 0 if there is no header.
@@ -35,16 +35,16 @@ inline i64 version_of_sender(u32 base, Bytes frame) {
   return i64{trace::loaded<u16>(frame.data() + kMinorOffset)} - i64{base};
 }
 
-/// The version that has added the kind of this frame; -kVersionsAway: all versions know it, or none
-/// does. Only the kind in the header is read.
+/// The version offset that introduced this frame's type, or `-kVersionsAway` if all versions or
+/// none know the type. Reads only the header.
 i64 version_of_kind(u32 base, Bytes frame);
 
-/// Appends a valid frame of one of the two kinds that `version` added: of the first if `number` is
-/// odd, else of the second. It has the minor of `sender`. REQUIRES: 0 < version <= kVersionsAway.
+/// Appends a valid dummy frame of one of the two types that `version` introduced, selected by the
+/// parity of `number`. REQUIRES: 0 < version <= kVersionsAway.
 void append_future_frame(wire::Sender sender, i64 version, u64 number, std::vector<std::byte>& out);
 
-/// A node of a newer version sends such a frame before its first frame and before each eleventh
-/// after that: a prime, so that all peers get some.
+/// A newer node sends one dummy frame per this many real frames, starting with the first. The
+/// period is prime so that every peer receives some.
 inline constexpr u64 kFramesPerFutureFrame = 11;
 
 }  // namespace snowflk::sim

@@ -1,5 +1,4 @@
-// What a check reports when a promise is broken: which one, how severe it is, and a sentence for
-// humans.
+// A property violation, as reported by a checker.
 #pragma once
 
 #include <string>
@@ -13,7 +12,7 @@ namespace snowflk::sim {
 
 /// The values are the exit codes of the command.
 enum class ViolationKind : u8 {
-  mistake = 1,  // the scenario's script asks for something impossible; nothing is judged
+  mistake = 1,  // a scenario step cannot be executed, so there is no verdict
   safety = 3,
   liveness = 4,
   linearizability = 5,
@@ -25,11 +24,11 @@ SNOWFLK_NAMES(ViolationKind, mistake, safety, liveness, linearizability, nondete
 struct Violation {
   std::string property;  // the property that does not hold: "election_safety"
   ViolationKind kind = ViolationKind::safety;
-  std::string sentence;  // with nodes, terms, indexes and the virtual time
+  std::string sentence;  // the message, with nodes, terms, indexes and virtual time
   /// The broken rule, if one check covers several: "read-back-differs". Failures of the same
   /// property but of different rules count as different failures.
   std::string rule = {};
-  std::string details = {};  // whole lines that follow the sentence; two runs may differ in them
+  std::string details = {};  // extra lines after the message; may differ between runs
   SNOWFLK_STATE(property, kind, sentence, rule, details);
 };
 

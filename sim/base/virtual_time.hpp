@@ -24,7 +24,7 @@ struct VirtualTime {
 /// After everything: an event at this time never happens.
 inline constexpr VirtualTime kEndOfTime{INT64_MAX};
 
-/// The n-th event of a run, from 1. Zero: no event; the cause of what came from outside.
+/// The 1-based number of an event in a run. Zero means none, as for an event without a cause.
 struct EventId {
   static constexpr bool kScalar = true;
   u64 value = 0;

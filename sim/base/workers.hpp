@@ -16,7 +16,7 @@ namespace snowflk::sim {
 
 SNOWFLK_ENUM(RunStatus,
              finished,   // `text` is what the work returned
-             assertion,  // `text` is the expression, and where it stands
+             assertion,  // `text` is the failed expression and its source location
              crashed     // `text` is the signal or the exit status that ended the process
 );
 
@@ -58,7 +58,7 @@ std::shared_ptr<void> shared_memory(std::size_t size);
 /// For a worker whose diagnostics nobody needs.
 void discard_stderr();
 
-/// In a worker, it ends the run as an assertion with this text would. Elsewhere it returns.
+/// In a worker, aborts the run like a failed assertion with this text. Otherwise does nothing.
 void end_run_of_worker(std::string_view text);
 
 }  // namespace snowflk::sim

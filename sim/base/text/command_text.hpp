@@ -1,4 +1,4 @@
-// Commands of the log as a client would type them.
+// Formats logged commands as a client would type them.
 #pragma once
 
 #include <string>
@@ -14,7 +14,7 @@ inline constexpr std::size_t kWordShown = 24;
 
 /// Appends a key or a value to a line. It is quoted unless it is one short, printable word.
 void append_value(std::string& text, std::string_view value);
-/// Always in quotes. A short text in UTF-8 keeps its letters.
+/// Appends `value` in quotes. Short UTF-8 text is not escaped.
 void append_quoted_value(std::string& text, std::string_view value);
 /// The words that a client would type for `payload`; "command" if it cannot be decoded.
 std::string phrase_payload(const machine::Type* of, Bytes payload);

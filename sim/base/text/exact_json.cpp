@@ -13,7 +13,7 @@ namespace {
 
 using Json = nlohmann::json;
 
-/// "-0.01200e7" has "12".
+/// For example, returns "12" for "-0.01200e7".
 std::string significant_digits(std::string_view number) {
   std::string digits{number.substr(0, number.find_first_of("eE"))};
   std::erase_if(digits, [](char c) { return c < '0' || c > '9'; });

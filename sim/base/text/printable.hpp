@@ -1,4 +1,4 @@
-// Text of a user for one line of a terminal or a page.
+// Sanitizes user-supplied text for display in a terminal or an HTML report.
 #pragma once
 
 #include <string>
@@ -14,7 +14,7 @@ std::string printable(std::string_view text, std::size_t bytes_max = std::string
 /// The lines of `text` that are not empty, each made printable.
 std::vector<std::string> printable_lines(std::string_view text);
 
-/// The last of these lines, indented under a heading; empty if there is none.
+/// Formats the last lines of a program's stderr under a heading. Empty if there are none.
 std::string last_errors(std::string_view printed);
 
 }  // namespace snowflk::sim

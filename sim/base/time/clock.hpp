@@ -2,7 +2,7 @@
 // jump.
 //
 // monotonic(t) = base + (t - since) * (1 + drift / 10^6), in whole nanoseconds; it never goes back,
-// not even when the rate changes. A paused node's clock goes on.
+// not even when the rate changes. A paused node's clock keeps running.
 #pragma once
 
 #include <algorithm>
@@ -48,8 +48,8 @@ class Clock {
     return node::Now{.monotonic = monotonic(at), .wall = wall(at)};
   }
 
-  /// The first virtual time, not before `from`, at which the monotonic clock shows `deadline` or
-  /// later. kNever: kEndOfTime.
+  /// The first virtual time, not before `from`, at which the monotonic clock reaches `deadline`.
+  /// Returns `kEndOfTime` for `kNever`.
   [[nodiscard]] VirtualTime when(Instant deadline, VirtualTime from) const {
     if (deadline == kNever) return kEndOfTime;
     if (monotonic(from) >= deadline) return from;
@@ -73,7 +73,7 @@ class Clock {
     since_ = at;
   }
 
-  /// The clock stands still for `span`, or until its next change.
+  /// Freezes the clock for `span`, or until it is next adjusted.
   void stand_still(VirtualTime at, Duration span) {
     base_ = monotonic(at);
     since_ = at + span;
@@ -98,8 +98,7 @@ class Clock {
     return monotonic(at) - wall_origin_ + wall_offset_;
   }
 
-  /// How long `span` is by this clock, without overflow. A longer span never gives a shorter
-  /// result.
+  /// Applies the drift to `span` without overflow. The result is monotonic in `span`.
   [[nodiscard]] Duration elapsed(Duration span) const {
     const i64 whole = span.value / kMillion * drift_ppm_;
     const i64 rest = span.value % kMillion * drift_ppm_ / kMillion;
@@ -110,7 +109,7 @@ class Clock {
   Instant base_;
   i64 drift_ppm_ = 0;
   Duration wall_offset_;
-  Instant wall_origin_;  // It never changes.
+  Instant wall_origin_;  // constant after construction
   SNOWFLK_STATE(since_, base_, drift_ppm_, wall_offset_, SNOWFLK_NOT_STATE(wall_origin_));
 };
 

@@ -10,7 +10,7 @@ Priorities::Priorities(u64 seed, u32 nodes, const PriorityOptions& options)
   SNOWFLK_ASSERT(options.depth <= kPriorityDepthMax);
   SNOWFLK_ASSERT(options.steps >= 1);
   Prng random = stream_of(seed, 0, Stream::priorities);
-  // A drawn order of all lanes, above the priorities that the changes give.
+  // Initial priorities are a random permutation, above those assigned at change points.
   for (u32 lane = 0; lane < lane_count(nodes); ++lane) of_.push_back(options.depth + lane);
   for (std::size_t left = of_.size(); left > 1; --left) {
     std::swap(of_[left - 1], of_[random.below(left)]);
@@ -64,7 +64,7 @@ bool Priorities::changes(u32 lane) {
   for (std::size_t i = 0; i < change_at_.size(); ++i) {
     if (has_changed_[i] || change_at_[i] != step_) continue;
     has_changed_[i] = true;
-    of_[lane] = i + 1;  // below all that were drawn, and unlike any other
+    of_[lane] = i + 1;  // unique, and below all initial priorities
     changed = true;
   }
   return changed;

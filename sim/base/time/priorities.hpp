@@ -1,11 +1,11 @@
-// Schedules by random priorities: of the events that wait, the next one is chosen by its lane, not
-// by its time (Burckhardt, Kothari, Musuvathi, Nagarakatte, "A Randomized Scheduler with
-// Probabilistic Guarantees of Finding Bugs", 2010).
+// Probabilistic concurrency testing (PCT): the next event is chosen by random priority instead of
+// by time (Burckhardt, Kothari, Musuvathi, Nagarakatte, "A Randomized Scheduler with Probabilistic
+// Guarantees of Finding Bugs", 2010).
 //
-// A lane keeps its own order: the messages of a link, a node's deadline, a lane of a disk, clients.
-// Each lane has a drawn priority, and the highest one in which an event waits goes next. At depth -
-// 1 drawn steps, the lane that would go next falls below all others. Events that are passed over
-// come late; none comes early.
+// A lane is an ordered event source and plays the role of a thread: a link, a node's timer, a disk
+// queue, or the clients. The highest-priority lane with a pending event runs next. At `depth` - 1
+// random change points, the lane about to run drops below all initial priorities. Events may be
+// delayed, but never run early.
 #pragma once
 
 #include <algorithm>
@@ -20,16 +20,16 @@ namespace snowflk::sim {
 struct Pending;
 
 struct PriorityOptions {
-  u32 depth = 3;     // d: priorities change at d - 1 steps
-  u64 steps = 1000;  // k: how many steps priorities decide; then times decide again
-  Duration window = milliseconds(500);  // how much earlier an overtaken event may be due
+  u32 depth = 3;                        // d: priorities change at d - 1 steps
+  u64 steps = 1000;                     // k: number of steps before time order resumes
+  Duration window = milliseconds(500);  // how far an event may overtake earlier ones
   SNOWFLK_STATE(depth, steps, window);
   friend bool operator==(const PriorityOptions&, const PriorityOptions&) = default;
 };
 
 inline constexpr u32 kPriorityDepthMax = 16;
 
-/// n: how many lanes a world has.
+/// The number of lanes in a world (n in the PCT paper).
 constexpr u32 lane_count(u32 nodes) { return nodes * (nodes - 1 + 7) + 4; }
 
 class Priorities {
@@ -39,19 +39,18 @@ class Priorities {
   [[nodiscard]] u32 lane_of(const Pending& pending) const;
   [[nodiscard]] u64 of(u32 lane) const { return of_[lane]; }
   [[nodiscard]] Duration window() const { return options_.window; }
-  /// Asked when a step of `lane` would be next. True: the priority of the lane has just fallen, and
-  /// another lane may go first.
+  /// Call before running `lane`. Returns true if this is a change point, which lowers the lane's
+  /// priority; the caller must then choose again.
   bool changes(u32 lane);
-  /// A step was done.
   void count_step() { step_ += 1; }
-  /// Priorities have decided all their steps: times decide again.
+  /// Whether the PCT step budget is used up, so that events run in time order again.
   [[nodiscard]] bool is_over() const { return step_ >= options_.steps; }
 
  private:
   PriorityOptions options_;
   u32 nodes_;
-  std::vector<u64> of_;         // by lane; all differ
-  std::vector<u64> change_at_;  // the i-th change: at which step
+  std::vector<u64> of_;         // priority by lane; all distinct
+  std::vector<u64> change_at_;  // the step number of each change point
   std::vector<bool> has_changed_;
   u64 step_ = 0;
   SNOWFLK_STATE(options_, nodes_, of_, change_at_, has_changed_, step_);

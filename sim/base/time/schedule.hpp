@@ -1,10 +1,11 @@
-// The events to come of a world, ordered by virtual time, then by a drawn tie key, then by the
-// order in which they were scheduled.
+// The simulator's event queue, ordered by virtual time, then by a random tie-breaker, then by
+// insertion order.
 //
-// An entry is a small plain value; its payload lies with whoever scheduled it. The tie key puts
-// events of one instant in a random order, so that no code comes to rely on one.
+// Entries are small; payloads stay with the component that scheduled them. The tie-breaker
+// randomizes simultaneous events, so that no code can rely on their order.
 //
-// The next few events wait in a sorted row. Most new ones belong there, and skip the heap.
+// The earliest events are kept in a short sorted vector. Most new events are due soon, and so
+// bypass the heap.
 #pragma once
 
 #include <algorithm>
@@ -20,28 +21,28 @@ namespace snowflk::sim {
 
 enum class EventKind : u8 {
   boot,             // a node's supervisor starts it
-  wake,             // a node's deadline
+  wake,             // a node's timer fires
   datagram,         // argument: a message slot
   stream_message,   // argument: a message slot
-  stream_up,        // one end of a pair of peers; argument: pair and epoch
-  stream_down,      // likewise
+  stream_up,        // a node sees a peer connect; argument: pair and epoch
+  stream_down,      // a node sees a peer disconnect; argument: pair and epoch
   stream_connect,   // a pair tries to connect; argument: the pair
-  stream_cut,       // a link was cut a while ago; argument: pair and epoch
-  disk_done,        // the operation in execution of a lane; argument: lane
+  stream_cut,       // a partitioned connection times out; argument: pair and epoch
+  disk_done,        // a disk operation completes; argument: lane
   read_done,        // argument: a read slot
   client_think,     // argument: client
   client_request,   // argument: a request slot
   client_reply,     // argument: a request slot
   client_gone,      // argument: connection
   client_broken,    // argument: connection
-  client_patience,  // argument: operation
-  fault,           // argument: class of faults; above its lowest byte, the node that it is aimed at
-  fault_goes_on,   // argument: which of the ongoing faults
-  crash,           // of a node; argument: OrderedCrash
-  resume,          // a paused node goes on
-  scripted_input,  // a script gives a node an input; argument: ScriptedInput
-  leave_out,       // a node; argument: LastingFault
-  recorded,        // an input of a real node; argument: its place in the journal
+  client_patience,  // a client times out; argument: operation
+  fault,            // argument: FaultClass in the low byte, any target node above it
+  fault_goes_on,    // a fault ends or advances; argument: index in OngoingFaults
+  crash,            // argument: a packed `OrderedCrash`
+  resume,           // a paused node resumes
+  scripted_input,   // a script gives a node an input; argument: ScriptedInput
+  leave_out,        // a node fails permanently; argument: `LastingFault`
+  recorded,         // replays a real node's input; argument: journal index
 };
 
 struct Pending {
@@ -51,8 +52,8 @@ struct Pending {
   EventId cause = {};
   u64 argument = 0;
   u32 node = 0;         // the node's id, or 0
-  u32 incarnation = 0;  // of that node when this was scheduled; 0: any
-  u8 peer = 0;          // of a datagram: who sent it
+  u32 incarnation = 0;  // the node's start count when scheduled; 0 matches any
+  u8 peer = 0;          // the sender, for a datagram
   EventKind kind = EventKind::boot;
   SNOWFLK_STATE(at, tie, sequence, cause, argument, node, incarnation, peer, kind);
 };
@@ -68,35 +69,35 @@ class Schedule {
     if (wake_delay_max_ > 0 && pending.kind == EventKind::wake) {
       pending.at.value += static_cast<i64>(pending.tie >> 1) % wake_delay_max_;
     }
-    if (tick_ != 0) {  // The events of one tick keep the order of their own times.
+    if (tick_ != 0) {  // Events rounded to the same tick keep their original order.
       pending.tie = static_cast<u64>(pending.at.value) + 1;
       pending.at.value = (pending.at.value + tick_ - 1) / tick_ * tick_;
     }
     insert(pending);
   }
-  /// Comes before all that push() scheduled for the same instant, and after earlier calls of
-  /// push_first(). For what had arrived and had to wait. REQUIRES: as push().
+  /// Schedules an event ahead of all `push()` events at the same instant, in FIFO order. Used for
+  /// deferred and scripted events. REQUIRES: pending.at >= now().
   void push_first(Pending pending) {
     pending.tie = 0;
     insert(pending);
   }
-  /// From now on, push() delays events as the fields of ClockOptions with these names say.
+  /// Applies `ClockOptions::tick` and `ClockOptions::wake_delay_max` to later `push()` calls.
   void set_delays(Duration tick, Duration wake_delay_max) {
     tick_ = tick.value;
     wake_delay_max_ = wake_delay_max.value;
   }
-  /// The events that wait get their own times back, so that no later one overtakes them.
+  /// Disables the delays, and undoes the rounding of queued events so that none is overtaken.
   void end_delays();
-  /// From now on priorities decide which event is next (sim/base/time/priorities.hpp).
+  /// Switches to PCT scheduling (sim/base/time/priorities.hpp).
   void set_priorities(const Priorities& priorities) {
     move_row_to_heap();
     priorities_ = priorities;
   }
-  /// From now on times decide again; late events come at once.
+  /// Returns to time order. Overdue events run immediately.
   void end_priorities() { priorities_.reset(); }
   [[nodiscard]] bool has_priorities() const { return priorities_.has_value(); }
 
-  /// REQUIRES: next().at <= limit. now() becomes its time, if that is later.
+  /// Removes the next event and advances `now()` to its time. REQUIRES: next().at <= limit.
   Pending pop(VirtualTime limit = kEndOfTime) {
     SNOWFLK_ASSERT(!empty());
     if (priorities_) return pop_by_priority(limit);
@@ -125,9 +126,9 @@ class Schedule {
     std::ranges::sort(pending, [](const Pending& a, const Pending& b) { return Later{}(b, a); });
     return pending;
   }
-  /// Later tie keys come from another stream (Prng::fork).
+  /// Reseeds the tie-breaker (`Prng::fork`).
   void fork(u64 number) { ties_.fork(number); }
-  /// Whether an event of such a kind is scheduled.
+  /// Whether the kind of any queued event satisfies the predicate.
   template <class Predicate>
   [[nodiscard]] bool any(Predicate of_kind) const {
     return std::ranges::any_of(row_, of_kind, &Pending::kind) ||
@@ -156,7 +157,7 @@ class Schedule {
   }
   /// Removes all events of this kind.
   void cancel(EventKind kind);
-  /// Time passes without an event. REQUIRES: none is due before `at`.
+  /// Advances time without running an event. REQUIRES: no event is due before `at`.
   void advance_to(VirtualTime at) {
     SNOWFLK_ASSERT(at >= now_);
     SNOWFLK_ASSERT(empty() || next().at >= at);
@@ -177,7 +178,7 @@ class Schedule {
   void insert(Pending& pending);
   void push_to_heap(const Pending& pending);
   void move_row_to_heap();
-  /// A type, not a function, so that the loops of the heap inline it.
+  /// A functor, so that the heap algorithms can inline the comparison.
   struct Later {
     bool operator()(const Pending& a, const Pending& b) const {
       if (a.at != b.at) return a.at > b.at;
@@ -186,7 +187,7 @@ class Schedule {
     }
   };
 
-  std::vector<Pending> row_;  // before all of the heap, the next one last; empty with priorities
+  std::vector<Pending> row_;  // the earliest events, in reverse order; empty under PCT
   std::vector<Pending> heap_;
   i64 tick_ = 0;
   i64 wake_delay_max_ = 0;
@@ -194,7 +195,7 @@ class Schedule {
   Prng ties_;
   u64 sequence_ = 0;
   VirtualTime now_;
-  // The state has in_order() in place of the heap, whose layout depends on the standard library.
+  // State hashes use `in_order()`, because the heap layout depends on the standard library.
   SNOWFLK_STATE(SNOWFLK_NOT_STATE(row_, heap_, tick_, wake_delay_max_), priorities_, ties_,
                 sequence_, now_);
 };

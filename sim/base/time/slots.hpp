@@ -1,5 +1,5 @@
-// Payloads of pending events: values in numbered slots, reused so that a warm step allocates
-// nothing.
+// A pool for the payloads of pending events. Slots are reused, so that steps do not allocate in the
+// steady state.
 #pragma once
 
 #include <vector>

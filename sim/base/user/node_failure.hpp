@@ -1,4 +1,4 @@
-// The ways in which a user's node ends a run by itself. Their sentences follow "node 2".
+// Failures of a user's node that end the run. The caller prefixes their messages with "node 2".
 #pragma once
 
 #include <exception>
@@ -16,31 +16,31 @@ inline Violation against_interface(std::string what) {
   return violation_of("interface", std::move(what));
 }
 
-/// The node has crashed, or an assertion in it has failed. Two such failures are alike if their
-/// sentences differ only in numbers.
+/// Reports a crash or failed assertion in the node. Failures whose messages differ only in digits
+/// count as the same failure.
 inline Violation fatal(const std::string& what) {
   std::string rule = what;
   std::erase_if(rule, [](char letter) { return letter >= '0' && letter <= '9'; });
   return violation_of("assertion", what, rule);
 }
 
-/// The rule of a node that does not return. Each repetition of such a run takes seconds.
+/// `Violation::rule` for a hung node. Reproducing such a run takes seconds each time.
 inline constexpr std::string_view kHangs = "hangs";
 
-/// Makes a call of a user's class. If it can outlive a crash in the call, it returns that.
+/// Wraps a call into user code. Returns a violation if it catches a crash in the call.
 using CallGuard = std::optional<Violation> (*)(const std::function<void()>& call);
-/// Null: a crash ends the process.
+/// The process-wide guard. If it is null, a crash in user code kills the process.
 inline CallGuard& call_guard() {
   static CallGuard only = nullptr;
   return only;
 }
 
-/// A node in another process throws this.
+/// Thrown when a node that runs in a separate process fails.
 struct NodeFailure : std::exception {
   NodeFailure(Violation found, std::string errors)
       : violation(std::move(found)), printed(std::move(errors)) {}
   Violation violation;
-  std::string printed;  // on standard error
+  std::string printed;  // the node's stderr output
 };
 
 }  // namespace snowflk::sim

@@ -1,4 +1,4 @@
-// One call of a user's node, with all that the simulator saw of its result.
+// Records one call into a user's node and its observable result, for determinism checks.
 #pragma once
 
 #include <memory>
@@ -16,13 +16,13 @@ struct UserCall {
   enum class Kind : u8 { start, message, timeout, proposal, written, request };
   Kind kind = Kind::start;
   u64 number = 0;           // the sender of a message, or the number of a write or a request
-  std::string_view name{};  // of a message; it borrows from AnyProtocol::messages
-  std::string bytes{};      // of a message or a command
+  std::string_view name{};  // message type; points into AnyProtocol::messages
+  std::string bytes{};      // message or command payload
   NodeId node{};
   Instant now{};
-  std::string answer{};  // what it has sent and written
+  std::string answer{};  // the node's sends and writes during the call
   Instant deadline = kNever;
-  std::optional<protocol::Status> status{};  // of a Raft
+  std::optional<protocol::Status> status{};  // set only for a Raft
 
   [[nodiscard]] bool has_answer_of(const UserCall& other) const;
 };
@@ -31,10 +31,10 @@ inline constexpr const char* kUsualCauses =
     "The usual causes are a real clock, an unseeded generator such as rand(), the order of a map, "
     "and a global variable";
 
-/// The same input has got two answers. The sentence follows "node 2".
+/// Reports that one input produced two different outputs. The caller prefixes "node 2".
 Violation two_answers(const UserCall& first, const UserCall& second);
 
-/// The calls since a start. A copy shares them with its original until the two part.
+/// The calls since the node last started. Copies share storage until they diverge.
 class UserCalls {
  public:
   void add(const UserCall& call);

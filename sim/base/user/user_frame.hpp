@@ -15,19 +15,19 @@ namespace snowflk::sim {
 inline constexpr std::size_t kUserMessagesMax = 32;
 inline constexpr std::size_t kUserNameBytesMax = 40;
 
-/// It borrows its texts.
+/// Does not own its strings.
 struct UserMessage {
-  u32 place = 0;  // among the names of its class
+  u32 place = 0;  // index into AnyProtocol::messages
   std::string_view name;
   std::string_view bytes;
 };
 
 void append_user_frame(wire::Sender sender, const UserMessage& message,
                        std::vector<std::byte>& out);
-/// Nothing: `frame` is another frame, or it is damaged.
+/// Returns nullopt if `frame` is corrupt or is not a user message.
 std::optional<UserMessage> user_message_in(Bytes frame);
 
-/// The name for frames of unknown kinds, and for bytes that are no frame.
+/// The name reported for malformed frames and unknown frame types.
 inline constexpr std::string_view kUnknownKind = "unknown";
 /// The name of the message in any frame, or kUnknownKind. It may borrow from `frame`.
 std::string_view frame_name(Bytes frame);

@@ -1,4 +1,4 @@
-// Lets a signal handler say in which function of a user's the simulator is, such as check().
+// Lets a signal handler report which user callback, such as check(), was running.
 #pragma once
 
 #include <string>
@@ -8,19 +8,19 @@
 
 namespace snowflk::sim {
 
-/// The function runs as long as this object lives.
+/// Marks a user callback as running for the lifetime of this object.
 class UserHook {
  public:
   struct Running {
-    const char* volatile place = nullptr;  // null: none runs
-    volatile u64 begun = 0;                // how many have begun
+    const char* volatile place = nullptr;  // null if no callback is running
+    volatile u64 begun = 0;                // number of callbacks started
   };
   static Running& running() {
     static Running only;
     return only;
   }
 
-  /// `place`: "check(), after the command: add 5"
+  /// The argument describes the call, as in "check(), after the command: add 5".
   explicit UserHook(std::string place) : place_(std::move(place)) { begin(place_.c_str()); }
   /// For a literal, which is not copied.
   explicit UserHook(const char* place) { begin(place); }
