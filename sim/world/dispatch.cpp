@@ -9,16 +9,16 @@
 namespace snowflk::sim {
 namespace {
 
-// ---- Events that are void or must wait ------------------------------------------------------
+// ---- Stale and deferred events --------------------------------------------------------------
 
-// Whether the event belongs to an incarnation that is over.
+// Whether the event was scheduled for a process that has since exited.
 bool is_void(const Host& at, const Pending& pending) {
   if (pending.incarnation == 0) return false;
   if (pending.incarnation != at.starts) return true;
   return !at.running && pending.kind != EventKind::boot;
 }
 
-/// Whether both are requests of one connection, in this order.
+/// Whether `a` and `b` are requests on the same connection, and `a` was sent first.
 bool is_sent_before(const Clients& clients, const Pending& a, const Pending& b) {
   if (a.kind != EventKind::client_request || b.kind != a.kind) return false;
   const Clients::Parcel& first = clients.parcel(a.argument);
@@ -26,13 +26,13 @@ bool is_sent_before(const Clients& clients, const Pending& a, const Pending& b) 
   return first.connection == second.connection && first.request < second.request;
 }
 
-// A paused process takes no input, and clients that are cut off reach no node.
+// Queues the event and returns true if a pause or a client partition blocks it.
 bool defer(Host& at, const Clients& clients, const Pending& pending) {
   switch (pending.kind) {
     case EventKind::client_request:
     case EventKind::client_gone:
       if (at.clients_cut) {
-        // A request that has waited for a pause can find later ones of its connection here.
+        // Keep connection order: a request deferred by a pause may predate those queued here.
         const auto is_later = [&](const Pending& other) {
           return is_sent_before(clients, pending, other);
         };
@@ -96,7 +96,7 @@ bool on_crash(World& world, const Pending& pending, StepRecord& record) {
   }
   if (!at.running) {
     if (order.kind == CrashKind::process) return order.version.has_value();
-    at.disk.crash(order.kind, order.unsynced);  // The page cache outlived the process until now.
+    at.disk.crash(order.kind, order.unsynced);  // Drops the dead process's page cache.
     record.kept = kept_by(at, order.unsynced);
     return true;
   }
@@ -139,7 +139,7 @@ bool on_stream(World& world, const Pending& pending, StepRecord& record) {
 
 bool on_wake(World& world, const Pending& pending, StepRecord& record) {
   Host& at = world.host(record.node);
-  if (pending.argument != at.wake_number) return false;  // an earlier one took its place
+  if (pending.argument != at.wake_number) return false;  // superseded by another wake-up
   at.wake_at = kEndOfTime;
   if (at.is_deadline_held()) return false;
   if (!at.is_due(world.now())) {
@@ -148,7 +148,7 @@ bool on_wake(World& world, const Pending& pending, StepRecord& record) {
   }
   record.cause = at.deadline_cause;
   record.what = DeadlineReached{};
-  // Any input lets a node go on. The end of a connection that it never had fires no overdue timer.
+  // With timers suspended, use a dummy disconnect: it resumes pending work but fires no timer.
   const node::Input input =
       at.timers_held ? node::Input{node::ClientGone{}} : node::DeadlinePassed{};
   drive(world, at, input, record);
@@ -178,7 +178,7 @@ bool on_disk_done(World& world, const Pending& pending, StepRecord& record) {
   const auto lane = static_cast<bitcask::Lane>(pending.argument);
   const DiskTask& task = at.disk.tasks(lane).front();
   record.cause = task.cause;
-  // A trap fires when the whole operation ends, not at a part of it or while the disk stalls.
+  // Crash triggers fire only when the operation completes, not on a partial write or a stall.
   const bool finishes = at.disk.would_finish(lane, world.now());
   if (finishes && world.lives().fire_trap(at, name_of(task.action), task.cause, world.now())) {
     return false;
@@ -187,7 +187,7 @@ bool on_disk_done(World& world, const Pending& pending, StepRecord& record) {
   if (!done) return false;
   record.what = *done;
   at.node->on_disk_done();
-  if (world.lives().has_sprung()) {  // the operation is done, and the node never hears of it
+  if (world.lives().has_sprung()) {  // the node crashes before it sees the completion
     world.lives().set_sprung_by(record.event);
     return true;
   }
@@ -216,7 +216,7 @@ bool on_read_done(World& world, const Pending& pending, StepRecord& record) {
 
 // ---- Clients --------------------------------------------------------------------------------
 
-/// The state of a user's type on the running node that has applied most; null: there is none.
+/// The user-defined state machine of the running node with the highest applied index, or null.
 const AnyMachine* newest_state(std::span<const Host> hosts) {
   const SimNode* newest = nullptr;
   for (const Host& at : hosts) {
@@ -232,7 +232,7 @@ bool on_request(World& world, const Pending& pending, StepRecord& record) {
   Host& at = world.host(record.node);
   if (!at.running) {
     world.clients().refuse(pending.argument, world.schedule(),
-                           pending.cause);  // This is no event.
+                           pending.cause);  // The rejection is not recorded as an event.
     return false;
   }
   if (!world.clients().arrives(pending.argument)) return false;
@@ -338,7 +338,7 @@ bool dispatch(World& world, const Pending& pending, StepRecord& record) {
       if (pending.kind == EventKind::read_done) at.disk.drop_read(pending.argument);
       return false;
     }
-    // In the backlog of a paused node, a message would overtake those that a cut holds back.
+    // A pause backlog must not let this message overtake earlier ones delayed by a partition.
     const bool queues = pending.kind == EventKind::stream_message &&
                         world.links().streams().is_behind_others(pending.argument);
     if (!queues && defer(at, world.clients(), pending)) return false;

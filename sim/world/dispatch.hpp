@@ -1,4 +1,4 @@
-// Takes an event to the node, client, link or fault that it is for.
+// Routes each event to the node, client, link or fault that handles it.
 #pragma once
 
 #include "sim/base/record.hpp"
@@ -7,10 +7,10 @@
 
 namespace snowflk::sim {
 
-/// False: the event had no effect, or must wait.
+/// Returns false if the event had no effect or was deferred.
 bool dispatch(World& world, const Pending& pending, StepRecord& record);
 
-/// The crash of a trap is an event of its own, right after the one whose effect it waited for.
+/// Executes the crash of a fired crash trigger, as a separate event right after the triggering one.
 void dispatch_trap(World& world, StepRecord& record);
 
 }  // namespace snowflk::sim

@@ -10,7 +10,7 @@
 namespace snowflk::sim {
 namespace {
 
-/// Lives for one perform(), and borrows the world and the host.
+/// Executes the effects of one step. Borrows the world and the host.
 class WorldDriver {
  public:
   WorldDriver(World& world, Host& host, std::vector<SendNote>& notes)
@@ -25,8 +25,8 @@ class WorldDriver {
   void wake_at(Instant deadline);
 
  private:
-  /// Fires a trap that waits for this effect. Returns true if the node crashes before the effect.
-  /// Either way, a node whose trap has fired does nothing more in this step.
+  /// Fires any crash trigger for this effect. Returns true if the crash precedes the effect. Once a
+  /// trigger has fired, the step's remaining effects are dropped.
   bool fires(std::string_view effect);
   void send_future_frame(const node::Send& send);
   [[nodiscard]] bool dead() const { return world_.lives().has_sprung(); }
@@ -47,7 +47,7 @@ void WorldDriver::record(std::span<const node::Event> events) {
   if (!events.empty()) host_.node->on_events(world_, host_, events);
 }
 
-// A trap on an operation fires when it is done (dispatch.cpp), not when it is issued.
+// Crash triggers on disk operations fire at completion (dispatch.cpp), not at submission.
 void WorldDriver::perform(const bitcask::DiskOp& op) {
   if (dead()) return;
   host_.disk.issue(op, world_.schedule(), host_.starts, world_.current());
@@ -58,14 +58,14 @@ void WorldDriver::perform(const bitcask::DiskRead& read) {
   host_.disk.issue(read, world_.schedule(), host_.starts, world_.current());
 }
 
-// Now and then, a node of a newer version sends a frame of an unknown kind before another frame. No
-// draw decides when, so a recorded schedule has the same frames.
+// A node with a newer version periodically sends a frame type that older nodes do not know. The
+// period is fixed, not random, so that replaying a recorded schedule produces the same frames.
 void WorldDriver::send_future_frame(const node::Send& send) {
   host_.frames_sent += 1;
   if (host_.frames_sent % kFramesPerFutureFrame != 1) return;
   if (fires(kUnknownKind)) return;
   std::vector<std::byte> frame;
-  // The number makes all frames differ, because a recorded frame is found by its bytes.
+  // Make each frame unique, because replay identifies recorded frames by content.
   const u64 number = u64{host_.starts} << 32 | host_.frames_sent / kFramesPerFutureFrame;
   const node::Options& own = host_.node->options();
   append_future_frame({.cluster = own.cluster, .self = own.self, .minor = own.version},
@@ -89,7 +89,7 @@ void WorldDriver::perform(const node::Reply& reply) {
   world_.clients().answer(reply, world_.schedule(), world_.current());
 }
 
-// drive() ends the incarnation.
+// `drive()` handles a halt after all other effects.
 void WorldDriver::perform(const node::Halt&) {}
 
 void WorldDriver::wake_at(Instant deadline) {
@@ -127,7 +127,7 @@ void drive(World& world, Host& at, const node::Input& input, StepRecord& record)
       world.aim().observe(at.id, at.node->phase(), at.node->raft(), effects, world.now())) {
     order_aimed_fault(world, at.id, world.current());
   }
-  // A Halt ends the incarnation, unless a trap does it already.
+  // A Halt stops the process, unless a crash trigger is about to kill it.
   if (effects.halt.empty() || world.lives().has_sprung()) return;
   world.lives().halt(at, effects.halt.front().kind, world.surroundings());
   record.stopped = true;

@@ -1,4 +1,4 @@
-// The simulator's driver: steps a node, and carries out its effects in the world.
+// The simulated I/O driver: steps a sans-IO node and executes its effects in the world.
 #pragma once
 
 #include <functional>
@@ -12,21 +12,22 @@ namespace snowflk::sim {
 
 class World;
 
-/// Sees an input before the node of the host takes it. The record has no effects yet.
+/// Observes each input before the node processes it. The record has no effects yet.
 using InputTap = std::function<void(const Host&, const node::Input&, const StepRecord&)>;
 
-/// What the record of an event borrows. It is reused from event to event.
+/// Backing storage for `StepRecord`, reused across events.
 struct StepBuffers {
   node::Effects effects;
   std::vector<SendNote> notes;
-  std::vector<std::byte> forged;  // an impossible frame
+  std::vector<std::byte> forged;  // a forged frame that violates the protocol
   const InputTap* tap = nullptr;
 };
 
 /// Whether rare events of nodes trigger faults now (sim/world/plan/aim.hpp).
 bool targets_faults(const World& world);
 
-/// The next event is a random fault of `node` or of its peer, unless the faults have stopped.
+/// Schedules a random fault at `node` or a peer as the next event. Ignored once faults have
+/// stopped.
 void order_aimed_fault(World& world, NodeId node, EventId cause);
 
 /// Gives `input` to the node. REQUIRES: it is running, and is not paused.

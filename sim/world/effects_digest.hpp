@@ -1,4 +1,4 @@
-// The part of a run's digest that covers what a node wanted done.
+// Adds a node's effects to the digest of a run.
 #pragma once
 
 #include "core/base/hash.hpp"

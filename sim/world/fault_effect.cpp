@@ -33,7 +33,7 @@ bool begin_fault(World& world, const Pending& pending, StepRecord& record) {
 }
 
 bool continue_fault(World& world, const Pending& pending, StepRecord& record) {
-  if (world.healed()) return false;  // The healing has ended the fault.
+  if (world.healed()) return false;  // All faults have already been healed.
   const OngoingFault ongoing = world.ongoing().at(pending.argument);
   const FaultEffect& effect = *world.system().fault_effect(ongoing.fault.kind);
   record.node = {};

@@ -1,5 +1,5 @@
-// How a class of faults acts on a world. The engine draws a fault (plan/faults.hpp), and asks the
-// system for its effect.
+// The handlers that implement a fault class. The engine generates a fault (plan/faults.hpp) and
+// gets its handlers from the system under test.
 #pragma once
 
 #include <span>
@@ -12,11 +12,11 @@ namespace snowflk::sim {
 struct FaultEffect {
   FaultClass kind = FaultClass::process_crash;
   bool (*begin)(World&, const Fault&, StepRecord&) = nullptr;
-  /// For an OngoingFault without `begins`, after its cuts are removed.
+  /// Ends an `OngoingFault` that has no further phase. Its links have already been restored.
   void (*end)(World&, const Fault&, StepRecord&) = nullptr;
-  /// For an OngoingFault with `begins`.
+  /// Starts the next phase of a multi-phase `OngoingFault`.
   bool (*next_part)(World&, const OngoingFault&, u64 place, StepRecord&) = nullptr;
-  /// After a trap of this fault has crashed the node.
+  /// Called after a crash trigger armed by this fault has crashed the node.
   void (*on_trap)(World&, NodeId) = nullptr;
 };
 
@@ -31,7 +31,7 @@ bool continue_fault(World& world, const Pending& pending, StepRecord& record);
 
 /// The host that the fault hits. Also names its node in `record`.
 Host& target_of(World& world, const Fault& fault, StepRecord& record);
-/// Ends the incarnation, and lets the supervisor start another.
+/// Crashes the node and schedules its restart.
 void crash_and_restart(World& world, Host& at, CrashKind kind, StepRecord& record);
 
 }  // namespace snowflk::sim

@@ -7,8 +7,8 @@
 namespace snowflk::sim {
 namespace {
 
-/// Whether the node's newer version knows the frame's kind and this build does not: the node
-/// ignores the frame.
+/// Whether this is a dummy frame type that the node's simulated future version knows. This build
+/// cannot parse such a frame, so the simulator drops it on the node's behalf.
 bool is_known_future_frame(const Host& at, const Message& message) {
   if (at.version <= 0 || message.damaged) return false;
   const i64 version = version_of_kind(wire::kFrameMinor, message.bytes);
@@ -28,7 +28,7 @@ void deliver_frame(World& world, Host& at, Message& message, StepRecord& record)
     bytes = world.buffers().forged;
   }
   if (!frame.damaged) {
-    // Frames of the node's own version are of known kinds, so most need no second look.
+    // Look up the frame type only if the sender runs a different version.
     frame.ahead = version_of_sender(world.options().node.minor, bytes) - at.version;
     frame.foreign =
         !understand(frame.ahead, 0) ||

@@ -1,4 +1,4 @@
-// How a frame reaches its node. Each function returns false if the node got no input.
+// Delivers frames to nodes. Each function returns false if the node received no input.
 #pragma once
 
 #include "sim/base/record.hpp"

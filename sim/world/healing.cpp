@@ -7,7 +7,7 @@
 namespace snowflk::sim {
 namespace {
 
-/// Whether its disk is undamaged.
+/// Whether the host's disk is free of corruption.
 bool is_sound(const Host& at) { return at.disk.damages().empty(); }
 
 void mend_node(World& world, Host& at, const DiskOptions& sound) {
@@ -43,7 +43,7 @@ void Healing::begin(World& world) {
   redirect_clients(world);
 }
 
-// A node with a damaged disk may refuse to take part. So a majority of the other nodes must remain.
+// A node with a corrupt disk may refuse to participate, so it does not count towards the majority.
 std::vector<LeftOut> draw_minority(World& world, std::initializer_list<LastingFault> exempt) {
   std::vector<LeftOut> drawn;
   if (world.options().faults.left_out_max == 0) return drawn;
@@ -53,7 +53,7 @@ std::vector<LeftOut> draw_minority(World& world, std::initializer_list<LastingFa
   for (std::size_t left = order.size(); left > 1; --left) {
     std::swap(order[left - 1], order[prng.below(left)]);
   }
-  // Half of the draws begin with the leader: the others have to notice that it is gone.
+  // Pick the leader first half of the time, to exercise failover.
   const auto found = std::ranges::find(order, world.leader());
   if (prng.chance({1, 2}) && found != order.end()) std::swap(*found, order.front());
   u32 sound = 0;
@@ -106,7 +106,7 @@ void redirect_clients(World& world) {
   if (world.healed()) {
     for (const NodeId id : world.nodes()) avoided |= world.is_left_out(id) ? set_of(id) : 0;
   } else {
-    // While faults go on, clients also ask nodes that were removed.
+    // During the fault phase, clients also send requests to removed nodes.
     const u32 added = (2U << (world.members().highest().value - 1)) - 1;
     avoided &= ~added;
   }

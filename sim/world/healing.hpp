@@ -1,4 +1,4 @@
-// The healing: faults stop, and what they broke is mended, except at the nodes that are left out.
+// Ends the fault phase: stops injecting faults and heals all active ones that are not permanent.
 #pragma once
 
 #include <vector>
@@ -11,7 +11,7 @@ namespace snowflk::sim {
 
 class World;
 
-/// A node that the healing leaves in a fault.
+/// A node that stays faulty after the fault phase.
 struct LeftOut {
   NodeId node;
   LastingFault fault = LastingFault::down;
@@ -19,12 +19,12 @@ struct LeftOut {
 
 class Healing {
  public:
-  /// Begins the second phase of the run of `world`, which owns this healing.
+  /// Heals all faults. REQUIRES: `world` owns this object and has not been healed yet.
   void begin(World& world);
   [[nodiscard]] bool has_begun() const { return healed_; }
 
-  /// A fault may have let the cluster go on to a version without some members. They need an upgrade
-  /// before the healing.
+  /// Records that the cluster may have activated a version that some members lack. Those members
+  /// must be upgraded before faults are healed.
   void note_given_up() { gave_up_ = true; }
   [[nodiscard]] bool may_have_given_up() const { return gave_up_; }
 
@@ -34,12 +34,12 @@ class Healing {
   SNOWFLK_STATE(healed_, gave_up_);
 };
 
-/// Draws which nodes the healing leaves in which fault. A majority of nodes with undamaged disks
-/// always remains. A node that draws one of the `exempt` faults stays down instead.
+/// Randomly chooses nodes and permanent faults for them, always leaving a majority with intact
+/// disks. A fault listed in `exempt` is replaced by `down`.
 std::vector<LeftOut> draw_minority(World& world, std::initializer_list<LastingFault> exempt);
-/// Puts a node into its fault for good. REQUIRES: it is not left out yet.
+/// Injects a permanent fault. REQUIRES: the node has none yet.
 void leave_out(World& world, const LeftOut& left_out);
-/// Tells the clients which nodes they no longer ask, after the members have changed.
+/// Updates the set of nodes that clients avoid, after a membership change or healing.
 void redirect_clients(World& world);
 
 /// From now on messages, requests and disk operations are fast, and have no random delay.

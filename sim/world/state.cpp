@@ -23,8 +23,8 @@ Line take_line(std::string_view& rest) {
   return Line{.part = line.substr(0, middle), .value = line.substr(middle + 3)};
 }
 
-/// A world is shown as one flat list of members, whichever of its parts owns them. Saved digests of
-/// states depend on this order. Members that it does not name come last.
+/// The fields of a world's components are dumped as one flat list in this order, with unlisted
+/// fields last. Saved state digests depend on the order.
 constexpr auto kShownOrder = std::to_array<std::string_view>(
     {"options", "schedule", "hosts",   "members",      "network",   "streams", "clients",
      "faults",  "aim",      "cuts",    "lasting_cuts", "ongoing",   "holds",   "traps",
@@ -51,7 +51,7 @@ void walk_ranked(Visitor& visitor, std::string_view name, const T& member, std::
   }
 }
 
-/// Walks those members of `part` that have this place in kShownOrder.
+/// Visits the fields of `part` whose index in `kShownOrder` is `rank`.
 template <class Part>
 void walk_rank(Visitor& visitor, const Part& part, std::size_t rank) {
   StateAccess::visit(part, [&]<class... Members>(const Members&... members) {

@@ -1,7 +1,7 @@
-// Digests, compares and lists the whole state of a world: nodes, disks, queue and generators.
+// Hashes, compares and dumps the complete state of a world: nodes, disks, event queue and PRNGs.
 //
-// World::digest() is another digest. It covers all inputs and effects so far, and two worlds can
-// reach the same state in different ways.
+// This differs from `World::digest()`, which hashes all inputs and effects so far. Two worlds can
+// reach the same state through different histories.
 #pragma once
 
 #include <optional>
@@ -16,17 +16,17 @@ namespace snowflk::sim::state {
 Digest digest_of(const World& world);
 Digest digest_of(const Disk& disk);
 
-/// Appends one line for each part, such as "n2.node.raft.commit_index = 17". Bytes are shown as
-/// their number and a hash.
+/// Appends one line per field, such as "n2.node.raft.commit_index = 17". Byte strings are shown as
+/// a length and a hash.
 void append_list(std::string& out, const World& world);
 
-/// Whether both worlds reached the same state in the same way. If so, they go on in the same way.
+/// Whether both worlds have the same state and history, and so will behave identically.
 bool equal(const World& a, const World& b);
 
-/// The first part in which two lists of append_list() differ.
+/// The first field that differs between two dumps from `append_list()`.
 struct Difference {
   std::string part;
-  std::string a;  // empty: it has no such part
+  std::string a;  // the value in the first dump; empty if the field is missing
   std::string b;
 };
 /// Returns nothing if the lists are equal.

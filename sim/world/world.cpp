@@ -218,7 +218,7 @@ StepView World::view(const StepRecord& record) const {
   }
   if (const auto* frame = std::get_if<FrameDelivered>(&record.what)) {
     view.heard_from = frame->from;
-    // The checks ignore the frames that the node ignores. An introduction counts if it is accepted.
+    // Hide frames that the node ignored, except a handshake that made it accept the sender.
     const bool counts =
         frame->is_taken || view.log == nullptr || node.takes_frame(frame->from, record.bytes);
     view.impossible = frame->impossible;

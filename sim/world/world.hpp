@@ -1,9 +1,10 @@
-// A simulated world as one value: nodes with their disks and clocks, the links between them,
-// clients and faults. Each step is one event. Equal options give equal events and digests.
+// A world is a complete simulated cluster: nodes with their disks and clocks, the network, clients
+// and faults. It is a single-threaded discrete-event simulation in which each step runs one event.
+// Equal options produce identical events and digests.
 //
-// The world owns the order of events and their digest. Its parts own the rest, and events, faults
-// and scripts act through their public functions. A copy goes on exactly as the original does, so
-// copies are all that it takes to fork a run or to go back in time.
+// `World` owns the event order and the digest; its components own all other state. It has value
+// semantics: a copy behaves exactly like the original, so forking a run or rewinding it needs only
+// a copy. Not thread-safe.
 #pragma once
 
 #include <expected>
@@ -46,38 +47,37 @@ class World {
  public:
   /// All nodes boot at time 0. REQUIRES: !invalid(options).
   explicit World(const WorldOptions& options);
-  // These are large, so they are compiled only in world_copies.cpp.
+  // Defined in world_copies.cpp, because the generated code is large.
   World(const World& other);
   World(World&& other) noexcept;
   World& operator=(const World& other);
   World& operator=(World&& other) noexcept;
   ~World();
 
-  // ---- Time goes on --------------------------------------------------------------------------
+  // ---- Stepping ------------------------------------------------------------------------------
 
-  /// The next event, if it is due by `limit`; otherwise nothing, and now() is `limit`. The record
-  /// borrows from the world until the next non-const call. A quiet world with random faults needs
-  /// a limit, because it draws faults for ever, and some of them make no event.
+  /// Runs the next event that is due by `limit`. If there is none, advances `now()` to `limit` and
+  /// returns nullopt. The record is valid until the next non-const call. Always pass a limit if
+  /// random faults are enabled: an idle world could otherwise loop forever on no-op faults.
   std::optional<StepRecord> step(VirtualTime limit = kEndOfTime);
-  /// The next event that a script ordered, if one is left. No time passes.
+  /// Runs the next immediate event requested by a script, if any. Does not advance time.
   std::optional<StepRecord> step_ordered();
-  /// What the checks see of the last record. REQUIRES: record.stepped.
+  /// Builds the checkers' view of the latest step. REQUIRES: record.stepped.
   [[nodiscard]] StepView view(const StepRecord& record) const;
-  /// Begins the second phase of a run: faults stop, and what they broke is mended, except at nodes
-  /// that are left out.
+  /// Ends the fault phase: stops injecting faults and heals all that are not permanent.
   void heal() { healing_.begin(*this); }
-  /// Later events are not added to the digest. That saves time in a copy that a check tries out.
+  /// Stops updating the digest, which speeds up throwaway copies used by checkers.
   void end_digest() { keeps_digest_ = false; }
-  /// Later draws come from other streams; scheduled events stay. For copies of one world, equal
-  /// numbers give equal futures.
+  /// Reseeds the random streams; scheduled events are kept. Copies of a world that are forked with
+  /// the same number behave identically.
   void fork(u64 number);
-  /// From now until the healing, or for as many steps as `options` says, priorities decide which
-  /// event is next.
+  /// Enables PCT (random priority) scheduling for `options.steps` steps, or until faults are
+  /// healed.
   void prioritize(const PriorityOptions& options) {
     schedule_.set_priorities(Priorities{options_.seed, options_.nodes, options});
   }
 
-  // ---- What can be seen ----------------------------------------------------------------------
+  // ---- Observers -----------------------------------------------------------------------------
 
   [[nodiscard]] const WorldOptions& options() const { return options_; }
   [[nodiscard]] const System& system() const { return *options_.system; }
@@ -86,11 +86,11 @@ class World {
   [[nodiscard]] u32 size() const { return options_.nodes; }
   /// The ids of all nodes, ascending.
   [[nodiscard]] std::vector<NodeId> nodes() const;
-  /// The Raft of a node as it is, or last was. Nothing while it takes no part.
+  /// The node's current or last Raft state, or nullopt while it is not participating in Raft.
   [[nodiscard]] std::optional<RaftView> raft(NodeId id) const { return host(id).node->view(); }
   [[nodiscard]] bool is_up(NodeId id) const { return host(id).running; }
   [[nodiscard]] bool is_paused(NodeId id) const { return host(id).paused; }
-  /// Whether a stream between the two can come up.
+  /// Whether `a` and `b` can establish a connection.
   [[nodiscard]] bool can_connect(NodeId a, NodeId b) const {
     return system().uses_streams() && host(a).can_connect(host(b));
   }
@@ -99,19 +99,19 @@ class World {
     return id.value - 1 < size() ? lives_.hosts()[id.value - 1] : recorded_host(id);
   }
   [[nodiscard]] const Replay& replay() const { return replay_; }
-  /// The leader of the latest term among the nodes that are up; nobody: there is none.
+  /// The running leader with the highest term, or an unset id if there is none.
   [[nodiscard]] NodeId leader() const;
   /// The latest configuration that a node has known to be committed.
   [[nodiscard]] const raft::Configuration& members() const { return membership_.members(); }
-  /// A copy, so that the world may go on while a loop runs over it.
+  /// Returns a copy, so that the caller can step the world while iterating.
   [[nodiscard]] std::vector<NodeId> member_ids() const { return members().ids(); }
   /// See Membership::is_majority().
   [[nodiscard]] bool is_majority(u32 nodes) const {
     return membership_.is_majority(nodes, lives_.hosts());
   }
   [[nodiscard]] const History& history() const { return clients_.history(); }
-  /// No message, request, disk operation or start of a node is under way; only time brings the next
-  /// event. What a script holds does not count.
+  /// Whether no message, request, disk operation or boot is in flight, so that only timers remain.
+  /// Ignores anything held by a script.
   [[nodiscard]] bool idle() const;
   /// When the next event is due; kEndOfTime: none is scheduled.
   [[nodiscard]] VirtualTime next_event() const {
@@ -119,7 +119,7 @@ class World {
   }
   [[nodiscard]] bool healed() const { return healing_.has_begun(); }
   [[nodiscard]] const WorldCounters& counters() const { return counters_; }
-  /// Of all inputs and effects so far.
+  /// A hash of all inputs and effects so far.
   [[nodiscard]] Digest digest() const { return digest_.finished(); }
   /// The first violation that only a driver can see: a user's Raft broke a rule of
   /// snowflk/protocol.hpp, or a replay differs from its journal.
@@ -127,13 +127,13 @@ class World {
 
   // ---- The workload --------------------------------------------------------------------------
 
-  /// Clients begin at most `operations` more.
+  /// Limits the number of operations that clients may still start.
   void limit_operations(u32 operations) { clients_.limit(operations); }
-  /// Each key is read once more. Clients think so briefly that this ends `within` that time.
+  /// Reads every key once more, shortening think times to finish in about `within` or less.
   void begin_final_reads(Duration within) { clients_.begin_final_reads(within, schedule_); }
   void hurry_clients(Duration think_mean) { clients_.hurry(think_mean, schedule_); }
 
-  // ---- The parts -----------------------------------------------------------------------------
+  // ---- Components ----------------------------------------------------------------------------
 
   [[nodiscard]] const Schedule& schedule() const { return schedule_; }
   [[nodiscard]] Schedule& schedule() { return schedule_; }
@@ -170,13 +170,13 @@ class World {
             .faults = faults_,
             .counters = counters_};
   }
-  /// Borrows `tap`, and so do copies of the world.
+  /// Installs an input observer, which must outlive this world and its copies.
   void tap_inputs(const InputTap& tap) { buffers_.tap = &tap; }
-  /// Sets violation(), unless there is one.
+  /// Records a violation. Only the first one is kept.
   void report(const Violation& violation);
 
  private:
-  /// REQUIRES: it is the only one (Replay::numbers).
+  /// REQUIRES: `id` is the only host, as in a journal replay (`Replay::numbers`).
   [[nodiscard, gnu::cold]] const Host& recorded_host(NodeId id) const;
   bool take_next(VirtualTime limit, StepRecord& record);
   void add_to_digest(const StepRecord& record);

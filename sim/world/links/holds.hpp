@@ -1,4 +1,4 @@
-// Messages that a script holds. Without a filter, this costs one comparison for each message.
+// Messages intercepted by a script for manual delivery. Costs one comparison per message if unused.
 #pragma once
 
 #include <span>
@@ -11,7 +11,7 @@
 
 namespace snowflk::sim {
 
-/// Selects messages. An empty member matches all.
+/// Selects messages. An unset field is a wildcard.
 struct MessageFilter {
   NodeId from;
   NodeId to;
@@ -25,8 +25,8 @@ struct MessageFilter {
 };
 
 struct HeldMessage {
-  u64 number = 0;   // 1, 2, 3 … in the order of holding
-  u64 ordinal = 0;  // likewise, among those of its kind on its link
+  u64 number = 0;   // 1-based sequence number among all held messages
+  u64 ordinal = 0;  // 1-based, among messages of this type on this link
   NodeId from;
   NodeId to;
   node::Channel channel = node::Channel::datagram;

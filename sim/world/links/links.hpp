@@ -1,6 +1,6 @@
-// The links between the nodes: datagrams, streams, the cuts on them, and what a script holds.
+// The network between nodes: datagrams, connections, partitions and messages held by scripts.
 //
-// After each call, every link is in the state that follows from all cuts.
+// Invariant: after every call, the state of each link reflects all active partitions (`Cut`).
 #pragma once
 
 #include <span>
@@ -24,25 +24,25 @@ class Links {
   // ---- Messages ------------------------------------------------------------------------------
 
   SendNote send(NodeId from, const node::Send& sent, Present present);
-  /// The datagram in `slot`, which is valid until release(). Null: it is lost, or waits.
+  /// The datagram in `slot`, valid until `release()`. Null if the link drops or buffers it.
   Message* arrive(u64 slot) { return network_.arrive(slot); }
   void release(u64 slot) { network_.release(slot); }
-  /// Counts a message that was replaced by an impossible one.
+  /// Counts a message that was replaced by a forged one.
   void count_impossible() { network_.count_impossible(); }
   /// See ScriptControls::deliver().
   void deliver_held(u64 held, bool keep_copy, const Spoiling& spoiling, Schedule& schedule);
-  /// The datagram in `slot` is held from now on.
+  /// Takes the in-flight datagram in `slot` off the network and holds it for the script.
   void intercept(u64 slot);
 
   // ---- Cuts ----------------------------------------------------------------------------------
 
-  /// Returns a number for mend(). The cuts with the number `replaced` end at the same moment.
+  /// Blocks links and returns an id for `mend()`. Atomically removes the partition `replaced`.
   u64 cut(std::span<const Cut> cuts, Present present, u64 replaced = 0);
   void cut(const Cut& one, Present present) { cut({&one, 1}, present); }
-  /// Nothing mends this cut.
+  /// Blocks links permanently.
   void cut_for_good(const Cut& lasting, Present present);
   void mend(u64 number, Present present);
-  /// Opens one direction of one link. What a jam held arrives in `order`.
+  /// Restores one direction of a link. Buffered messages are delivered in `order`.
   void mend_link(NodeId from, NodeId to, ReleaseOrder order, Present present);
   /// Opens all links of `node`.
   void mend_node(NodeId node, ReleaseOrder order, Present present);
@@ -57,7 +57,7 @@ class Links {
 
   // ---- Quality -------------------------------------------------------------------------------
 
-  /// From now on, datagrams meet no faults and no long delays.
+  /// Disables message faults and bandwidth limits, and caps the delays.
   void calm(NetworkOptions options);
   /// From now on, all messages are fast and have no random delay.
   void hasten();

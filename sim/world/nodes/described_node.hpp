@@ -30,7 +30,7 @@ struct NodeStatus {
   bool is_full = false;
   bool is_removed = false;
   bool state_differs = false;
-  std::string_view refusal{};  // why it refuses to take part
+  std::string_view refusal{};  // why the node refuses to participate
   LogIndex snapshot{};
   LogIndex applied{};
   LogIndex durable{};
@@ -41,7 +41,7 @@ struct NodeStatus {
 struct PrintableKey {
   std::string name;
   std::string value;   // never empty
-  i64 expires_ms = 0;  // by the time of the log; 0: never
+  i64 expires_ms = 0;  // expiry, compared with log timestamps; 0: never
 };
 
 /// `text` as one word of a command, quoted if necessary.
@@ -55,7 +55,7 @@ inline std::string shown_word(std::string_view text) {
 struct StepNotes {
   std::vector<std::string> printed{};
   std::string failure{};  // why the node can take no further step
-  /// Set by a node that emits no events: whether the step is worth a line.
+  /// Set by a node that emits no events: whether the story should mention this step.
   std::optional<bool> is_notable{};
 };
 
@@ -82,15 +82,15 @@ class DescribedNode : public Polymorphic {
   /// Whether it drops all messages of `peer` without an event.
   [[nodiscard]] virtual bool ignores(NodeId /*peer*/) const { return false; }
 
-  // The record is that of the node's latest event.
+  // `record` must describe the node's latest event.
   [[nodiscard]] virtual StepNotes notes(const StepRecord& /*record*/) const { return {}; }
-  /// A phrase for each action that is no event. Without `all`, only the important ones.
+  /// Describes the actions that emit no event: all of them, or only the important ones.
   [[nodiscard]] virtual std::vector<std::string> describe_actions(const StepRecord& /*record*/,
                                                                   bool /*all*/) const {
     return {};
   }
 
-  // If these return nothing, the usual phrase applies.
+  // Returning nullopt from the following selects the default description.
   [[nodiscard]] virtual std::optional<std::string> describe_message(Bytes /*frame*/) const {
     return std::nullopt;
   }

@@ -21,16 +21,16 @@ void Host::order_crash(const OrderedCrash& crash, Schedule& schedule) const {
                               .kind = EventKind::crash});
 }
 
-// Only the earliest wake counts. If the deadline has moved to a later time by then, the wake is
-// scheduled again, so moving it costs nothing.
+// Only the earliest wake-up is scheduled. If the deadline has been postponed by the time it fires,
+// it is rescheduled then, which makes postponing a deadline free.
 void Host::set_deadline(Instant next, Schedule& schedule) {
   deadline = next;
   if (deadline == kNever || is_deadline_held()) return;
-  constexpr Duration kTimerGrain = microseconds(1);  // no timer fires at once
+  constexpr Duration kTimerGrain = microseconds(1);  // minimum timer delay
   const VirtualTime soonest = schedule.now() + kTimerGrain;
   if (wake_at != kEndOfTime) {
-    // Most new deadlines are not before the scheduled wake. One reading of the clock shows that;
-    // the exact time of a deadline takes four.
+    // Fast path: most deadlines are not before the scheduled wake-up. Testing that takes one clock
+    // conversion, whereas `Clock::when()` takes four.
     const VirtualTime before_wake{wake_at.value - 1};
     if (before_wake < soonest || clock.monotonic(before_wake) < deadline) return;
   }
@@ -46,7 +46,7 @@ void Host::set_deadline(Instant next, Schedule& schedule) {
                         .kind = EventKind::wake});
 }
 
-// At another rate, the deadline comes at another time.
+// A new drift changes the virtual time of the deadline, so the wake-up is rescheduled.
 void Host::set_drift(i64 ppm, Schedule& schedule) {
   clock.set_drift(schedule.now(), ppm);
   if (!running || timers_held) return;
@@ -69,7 +69,7 @@ void Host::resume(Schedule& schedule) {
 void Host::cut_clients(bool cut, Schedule& schedule) {
   clients_cut = cut || cuts_links(lasting);
   if (clients_cut) return;
-  // The pause may end at the same moment, and the requests that wait for it are older.
+  // Requests deferred by a pause are older, so queue these behind them to preserve order.
   const auto is_request = [](const Pending& one) { return one.kind == EventKind::client_request; };
   if (std::ranges::any_of(backlog, is_request)) {
     const auto is_input = [&](const Pending& one) {
@@ -101,8 +101,8 @@ void Host::stall_disk(VirtualTime until, Schedule& schedule) {
   disk.stall_until(until);
 }
 
-// A node that refuses its disk, or may do so because of what it has read, is restarted. If rot or a
-// wipe is left, it refuses again.
+// Restarts a node that has detected the disk faults or may have read bad data. If permanent damage
+// remains (bit flips or a wipe), the node will detect it again.
 void Host::mend_disk(Schedule& schedule) {
   const bool suspect = disk.has_misled() || node->phase() != node::Phase::running;
   if (!disk.lift_faults()) return;

@@ -17,7 +17,7 @@
 
 namespace snowflk::sim {
 
-/// A node's disk as it once was, and what the node knew then.
+/// A backup of a node's disk, with its directory id, term and last log index at that time.
 struct DirectoryCopy {
   Disk disk;
   u64 id = 0;
@@ -32,20 +32,20 @@ struct Host {
   Clock clock;
   Disk disk;
   Prng entropy;
-  u32 starts = 0;          // how often the node was started: the number of the incarnation
-  i64 version = 0;         // of the incarnation (sim/base/versions.hpp)
-  i64 next_version = 0;    // of the next one
+  u32 starts = 0;          // number of starts; identifies the current process
+  i64 version = 0;         // version offset of this process (sim/base/versions.hpp)
+  i64 next_version = 0;    // version offset for the next start
   i64 newest_version = 0;  // This is the highest version so far, including next_version.
-  u64 frames_sent = 0;     // An incarnation counts them only if it is newer than this build.
+  u64 frames_sent = 0;     // counted only while `version` is positive
   bool running = false;
   bool paused = false;
   VirtualTime awake_since;   // when its process last started or was resumed
-  bool comes_back = false;   // The node restarts after a clean stop, or if it halts while misled.
-  bool given_up = false;     // it refused its directory: a restart does not help
+  bool comes_back = false;   // Restart after a graceful stop or a misconfigured start.
+  bool given_up = false;     // The node rejected its data directory; do not restart it.
   bool mended = false;       // The disk was repaired, but the node may have seen its faults.
   bool has_started = false;  // The node has run before, so an empty directory means lost data.
   bool wiped = false;        // its directory was lost, and it has a new one
-  bool lost_id = false;      // Damage has taken both files with the id of its directory.
+  bool lost_id = false;      // Both files that store the directory id were destroyed.
   bool bootstraps = false;   // it is started with --bootstrap although it has run before
   bool trusted = false;      // its next start has --trust-state
   bool misled = false;       // The node was started with a wrong list of members.
@@ -57,13 +57,13 @@ struct Host {
   LastingFault lasting = LastingFault::none;
   bool disk_full = false;
   bool clients_cut = false;
-  bool timers_held = false;   // A script has suspended the node's timers.
-  bool work_held = false;     // It has also suspended the work that the node could do at once.
-  Instant deadline = kNever;  // The node asked to be woken at this time.
-  EventId deadline_cause;     // the step that asked for it
+  bool timers_held = false;             // A script has suspended the node's timers.
+  bool work_held = false;               // A script has also suspended immediate wake-ups.
+  Instant deadline = kNever;            // The node asked to be woken at this time.
+  EventId deadline_cause;               // the event that set `deadline`
   VirtualTime wake_at = kEndOfTime;     // The current wake-up event is due at this time.
   u64 wake_number = 0;                  // A wake-up event with another number is stale.
-  std::vector<Pending> backlog;         // what came while it was paused, in order
+  std::vector<Pending> backlog;         // events deferred by a pause, in order
   std::vector<Pending> client_backlog;  // These events wait while clients_cut is set.
 
   /// The node has reported node::Started.
@@ -79,16 +79,16 @@ struct Host {
   [[nodiscard]] bool runs_older_type(const WorldOptions& world) const {
     return node->options().type != world.type;
   }
-  /// Whether a stream between the two can come up.
+  /// Whether this host and `other` can establish a connection.
   [[nodiscard]] bool can_connect(const Host& other) const {
     return running && other.running && understand(version, other.version);
   }
-  /// The crash is the next event, after those that were ordered before.
+  /// Schedules an immediate crash, after any immediate events that are already queued.
   void order_crash(const OrderedCrash& crash, Schedule& schedule) const;
 
-  /// Whether the cluster may know another directory of this node.
+  /// Whether the node's data directory may differ from the one that the cluster has on record.
   [[nodiscard]] bool may_be_stranger() const { return wiped || lost_id || rolled_back; }
-  /// The directory of a node that has not taken part yet may not name its members.
+  /// Whether the data directory is known to contain the member list.
   [[nodiscard]] bool knows_members() const { return has_started && !wiped; }
   /// Whether the deadline has come by the host's own clock. REQUIRES: it is running.
   [[nodiscard]] bool is_due(VirtualTime now) const {
@@ -102,12 +102,12 @@ struct Host {
   void set_deadline(Instant next, Schedule& schedule);
   void set_drift(i64 ppm, Schedule& schedule);
 
-  // None of these four ends a lasting fault.
+  // The next four functions never override a permanent fault.
   void resume(Schedule& schedule);
   void cut_clients(bool cut, Schedule& schedule);
   void set_disk_full(bool full);
   void stall_disk(VirtualTime until, Schedule& schedule);
-  /// Undoes blemishes and the loss of files.
+  /// Undoes sector faults and file losses.
   void mend_disk(Schedule& schedule);
 
   SNOWFLK_STATE(id, node, clock, disk, entropy, starts, version, next_version, newest_version,
@@ -117,7 +117,7 @@ struct Host {
                 work_held, deadline, deadline_cause, wake_at, wake_number, backlog, client_backlog);
 };
 
-/// Schedules the events that have waited as the next ones, and empties `backlog`.
+/// Schedules the deferred events to run next, and clears `backlog`.
 void release_backlog(std::vector<Pending>& backlog, Schedule& schedule);
 
 }  // namespace snowflk::sim

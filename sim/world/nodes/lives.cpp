@@ -41,13 +41,13 @@ void Lives::end(Host& at, CrashKind kind, Unsynced unsynced, const Surroundings&
   world.streams.crash(at.id, heard, world.present.schedule, world.present.event);
   world.clients.crash(at.id, kind, world.present.schedule, world.present.event);
   at.paused = false;
-  // The node is down, so this only frees what the events hold.
+  // The node is down, so dispatching these events only frees their payloads.
   release_backlog(at.backlog, world.present.schedule);
 }
 
 void Lives::halt(Host& at, node::HaltKind kind, const Surroundings& world) {
   world.counters.halts += 1;
-  // After a start with wrong members or with too old a program, the operator tries again.
+  // The simulated operator retries a start that had a wrong member list or an outdated binary.
   const bool too_old = kind == node::HaltKind::refused && at.runs_older_type(world.options);
   const bool misled = at.misled || too_old;
   at.comes_back = at.comes_back || too_old;

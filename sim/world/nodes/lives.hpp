@@ -1,6 +1,6 @@
-// The lives of the nodes: boot, halt, crash and restart.
+// Node lifecycle: boot, halt, crash and restart.
 //
-// Owns the hosts, their supervisor, and the traps that crash a node at one of its effects.
+// Owns the hosts and the crash triggers, and restarts nodes as a process supervisor would.
 #pragma once
 
 #include <optional>
@@ -20,7 +20,7 @@
 namespace snowflk::sim {
 
 struct WorldCounters {
-  u64 events = 0;  // of all kinds
+  u64 events = 0;  // all events
   u64 inputs = 0;  // events that were an input to a node
   u64 crashes = 0;
   u64 boots = 0;
@@ -28,7 +28,7 @@ struct WorldCounters {
   SNOWFLK_STATE(events, inputs, crashes, boots, halts);
 };
 
-/// The parts of a world that the start or the end of a node concerns. They are borrowed for a call.
+/// References to the parts of a world that starting or stopping a node needs. Valid for one call.
 struct Surroundings {
   const WorldOptions& options;
   const Membership& membership;
@@ -45,38 +45,38 @@ class Lives {
   explicit Lives(std::vector<Host> hosts) : hosts_(std::move(hosts)) {}
   void fork(u64 number);
 
-  /// By id - 1.
+  /// Indexed by node id - 1.
   [[nodiscard]] std::span<const Host> hosts() const { return hosts_; }
   [[nodiscard]] std::span<Host> hosts() { return hosts_; }
 
-  /// Begins an incarnation, and returns its first input, which is valid until the next boot.
+  /// Starts the node's process and returns its first input, which is valid until the next boot.
   node::Booted boot(Host& at, const Surroundings& world);
-  /// Ends the incarnation. The node stays down.
+  /// Kills the node's process without scheduling a restart.
   void end(Host& at, CrashKind kind, Unsynced unsynced, const Surroundings& world);
-  /// Ends the incarnation at the node's own request, and restarts the node if that can help.
+  /// Handles a voluntary exit, and schedules a restart if one can succeed.
   void halt(Host& at, node::HaltKind kind, const Surroundings& world);
 
   // ---- The supervisor ------------------------------------------------------------------------
 
-  /// Restarts the node after `down`, or else after a drawn time, unless it has refused its
+  /// Schedules a restart after `down` or a random delay, unless the node rejected its data
   /// directory.
   void boot_later(const Host& at, const Surroundings& world,
                   std::optional<Duration> down = {}) const;
-  /// From now until the healing, boot_later() does nothing.
+  /// Disables automatic restarts until faults are healed.
   void dismiss_supervisor() { restarts_ = false; }
 
-  // ---- Traps ---------------------------------------------------------------------------------
+  // ---- Crash triggers ------------------------------------------------------------------------
 
   [[nodiscard]] const Traps& traps() const { return traps_; }
   [[nodiscard]] Traps& traps() { return traps_; }
-  /// Fires a trap that waits for this effect of the event `by`. True: the node crashes before it.
+  /// Fires any crash trigger for `effect` of event `by`. Returns true if the crash precedes it.
   bool fire_trap(const Host& at, std::string_view effect, EventId by, VirtualTime now);
-  /// Whether a trap has fired. Its crash is then the next event.
+  /// Whether a crash trigger has fired. If so, the crash is the next event.
   [[nodiscard]] bool has_sprung() const { return fired_.has_value(); }
-  /// The event that causes that crash.
+  /// The event that fired the crash trigger.
   [[nodiscard]] EventId sprung_by() const { return sprung_by_; }
   void set_sprung_by(EventId event) { sprung_by_ = event; }
-  /// Crashes the node of the trap that has fired, and returns the trap. REQUIRES: has_sprung().
+  /// Crashes the node whose trigger fired, and returns the trigger. REQUIRES: `has_sprung()`.
   Trap crash_trapped(const Surroundings& world);
 
  private:
@@ -85,7 +85,7 @@ class Lives {
   Traps traps_;
   std::optional<Trap> fired_;
   EventId sprung_by_;
-  BootBuffers found_;  // of the latest boot
+  BootBuffers found_;  // storage for the latest node::Booted input
   SNOWFLK_STATE(hosts_, restarts_, traps_, fired_, sprung_by_, SNOWFLK_NOT_STATE(found_));
 };
 

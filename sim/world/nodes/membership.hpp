@@ -1,4 +1,4 @@
-// Who the members are: the latest configuration that any node has known to be committed.
+// Tracks cluster membership: the latest configuration that any node has seen committed.
 #pragma once
 
 #include <span>
@@ -13,17 +13,17 @@ class Membership {
  public:
   explicit Membership(const raft::Configuration& founders) { members_.configuration = founders; }
 
-  /// After a step of `raft`. True: the members have changed.
+  /// Call after each step of `raft`. Returns true if the membership changed.
   bool observe(const raft::Raft& raft) {
     return raft.configuration_index() > members_.index && adopt_committed(raft);
   }
 
   [[nodiscard]] const raft::Configuration& members() const { return members_.configuration; }
-  /// The entry that names them; zero: they are the founders.
+  /// The log index of the configuration entry, or zero for the initial configuration.
   [[nodiscard]] LogIndex index() const { return members_.index; }
   /// The member with the next higher id, or else the first.
   [[nodiscard]] NodeId after(NodeId id) const;
-  /// The nodes that are no members (bit id - 1).
+  /// Bitmask of the non-members (bit id - 1).
   [[nodiscard]] u32 outsiders(std::span<const Host> hosts) const;
   /// Whether these nodes (bit id - 1) are a majority of members(), and of each later configuration
   /// that one of them has in its log.

@@ -24,7 +24,7 @@ namespace state {
 class Visitor;
 }
 
-/// What node::Booted borrows.
+/// Backing storage for `node::Booted`.
 struct BootBuffers {
   std::vector<bitcask::FoundFile> files;
   std::vector<std::byte> ids;
@@ -56,7 +56,7 @@ class SimNode : public DescribedNode {
   /// Called with the events of a step, if it has any, before its other effects are executed.
   virtual void on_events(World& /*world*/, Host& /*host*/,
                          std::span<const node::Event> /*events*/) {}
-  /// Called after they are executed.
+  /// Called after all effects of a step have been executed.
   virtual void after_step(World& /*world*/, const node::Effects& /*effects*/) {}
   /// Called when a disk operation completes, even if the node crashes before it gets that input.
   virtual void on_disk_done() {}
@@ -64,7 +64,7 @@ class SimNode : public DescribedNode {
   virtual void add_to_digest(Digest& /*digest*/) const {}
   /// The calls into a user's code in the last step.
   virtual void append_calls(std::vector<UserCall>& /*calls*/) const {}
-  /// Adds what only the checkers of its own system read.
+  /// Fills in the system-specific fields of the checkers' view.
   virtual void complete_view(StepView& /*view*/) const {}
 
   // ---- Faults --------------------------------------------------------------------------------
@@ -73,7 +73,7 @@ class SimNode : public DescribedNode {
   virtual void jump_clock(Host& host, Duration by, Schedule& schedule) const;
   /// May reorder the inputs that have waited during a pause.
   virtual void reorder_backlog(std::vector<Pending>& /*backlog*/, VirtualTime /*now*/) const {}
-  /// Writes the impossible message that replaces `sent`. False: there is none.
+  /// Forges a protocol-violating replacement for `sent`. Returns false if none is possible.
   virtual bool forge(Impossible kind, NodeId from, Bytes sent,
                      std::vector<std::byte>& frame) const {
     return write_impossible(kind, raft(), options().version, from, sent, frame);
@@ -87,9 +87,9 @@ class SimNode : public DescribedNode {
 
   [[nodiscard]] virtual const node::Options& options() const = 0;
   [[nodiscard]] virtual node::Phase phase() const = 0;
-  /// Null unless it runs core/raft now.
+  /// Null unless the node is currently running the built-in Raft.
   [[nodiscard]] virtual const raft::Raft* raft() const { return nullptr; }
-  /// Nothing unless it runs some Raft now.
+  /// Returns nullopt unless the node is currently running a Raft, built-in or user-supplied.
   [[nodiscard]] virtual std::optional<RaftView> view() const { return view_of(raft()); }
   [[nodiscard]] virtual LogIndex applied_index() const { return {}; }
   [[nodiscard]] virtual LogIndex durable_index() const { return {}; }
@@ -101,7 +101,7 @@ class SimNode : public DescribedNode {
   /// Whether a deadline of zero means that work is ready, and not that a timer has expired.
   [[nodiscard]] virtual bool yields_between_tasks() const { return false; }
 
-  /// For the node's own system. REQUIRES: its class is exactly T.
+  /// Downcast for system-specific code. REQUIRES: the dynamic type is exactly `T`.
   template <class T>
   [[nodiscard]] const T& as() const {
 #ifdef __cpp_rtti  // A mutated source is compiled without RTTI, as the core is.

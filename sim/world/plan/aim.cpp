@@ -8,7 +8,7 @@
 namespace snowflk::sim {
 namespace {
 
-/// A cue that no node has shown for this long is as rare as can be.
+/// A trigger reaches its maximum firing probability after this long without occurring.
 constexpr Duration kRareAfter = seconds(2);
 
 }  // namespace
@@ -24,12 +24,12 @@ bool Aim::observe(NodeId node, node::Phase phase, const raft::Raft* raft,
 
 void Aim::see_named(std::string_view name, NodeId node, VirtualTime now) {
   constexpr u64 kNamedCues = 1024;
-  // Its author has called it rare, and the worlds of a store are short.
+  // A shorter threshold: the user declared this state rare, and runs of a user's store are short.
   constexpr Duration kNamedRareAfter = milliseconds(50);
   see(static_cast<u32>(hash64(as_bytes(name), 0) % kNamedCues), node, now, kNamedRareAfter);
 }
 
-// The chance grows with the square of the pause, so a cue that comes all the time gets hardly any.
+// The probability grows quadratically with the time since the trigger last occurred.
 void Aim::see(std::size_t cue, NodeId node, VirtualTime now, Duration rare_after) {
   if (seen_.size() <= cue) seen_.resize(cue + 1);
   const Duration pause = std::min(now - std::exchange(seen_[cue], now), rare_after);

@@ -1,7 +1,7 @@
-// Aims faults at what is rare: it decides after which step of a node the next aimed fault comes.
+// Targeted fault injection: places faults right after rare node behaviour.
 //
-// The longer no node has shown a cue (sim/base/cues.hpp), the likelier it gets a fault. So a fault
-// that cuts a sequence short tends to hit a later part of it next time.
+// The longer a trigger (sim/base/cues.hpp) has not occurred, the more likely it is to fire a fault.
+// If a fault interrupts a sequence of steps, the next fault thus tends to hit later in it.
 #pragma once
 
 #include <vector>
@@ -19,12 +19,12 @@ class Aim {
  public:
   explicit Aim(u64 seed) : random_(stream_of(seed, 0, Stream::aim)) {}
 
-  /// One more fault waits for a cue.
+  /// Arms one more fault, to be fired by a rare trigger.
   void load() { loaded_ += 1; }
-  /// After each step of a node. `raft` may be null. True: a fault is to come now.
+  /// Call after each node step. Returns true if a fault should fire now. `raft` may be null.
   bool observe(NodeId node, node::Phase phase, const raft::Raft* raft, const node::Effects& effects,
                VirtualTime now);
-  /// Before observe(): the step of a user's store has shown this cue.
+  /// Reports a named trigger from a user's store. Call before `observe()` for the same step.
   void see_named(std::string_view name, NodeId node, VirtualTime now);
   void fork(u64 number) { random_.fork(number); }
 
@@ -32,10 +32,10 @@ class Aim {
   void see(std::size_t cue, NodeId node, VirtualTime now, Duration rare_after);
 
   Prng random_;
-  std::vector<VirtualTime> seen_;  // by cue: when a node showed it last
+  std::vector<VirtualTime> seen_;  // time of the last occurrence, by trigger id
   u32 loaded_ = 0;
-  NodeId target_;       // nobody: no cue has been chosen
-  u64 steps_left_ = 0;  // of that node
+  NodeId target_;       // the node whose trigger fired, if any
+  u64 steps_left_ = 0;  // steps of `target_` until the fault
   SNOWFLK_STATE(random_, seen_, loaded_, target_, steps_left_);
 };
 

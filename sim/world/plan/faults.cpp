@@ -21,7 +21,7 @@ Faults::Faults(u64 seed, u32 nodes, const FaultOptions& options, const System& s
     classes_[kind].length = stream_of(seed, kind, Stream::fault_length);
   }
   for (u32 id = 1; id <= nodes; ++id) down_times_.push_back(stream_of(seed, id, Stream::restart));
-  // Drawn once a run, so that rot stays within the nodes that the cluster can do without.
+  // Chosen once per run, so that corruption never spreads to more than `rot_nodes_max` nodes.
   for (u32 id = 1; id <= nodes; ++id) rotten_.push_back(NodeId{id});
   while (rotten_.size() > options.rot_nodes_max) {
     rotten_.erase(rotten_.begin() + static_cast<std::ptrdiff_t>(rot_.below(rotten_.size())));
@@ -91,7 +91,7 @@ u32 Faults::aimed_weight(const FaultRow& row, NodeId target) const {
   return row.hits != Hits::damaged_node || std::ranges::count(rotten_, target) != 0 ? 1 : 0;
 }
 
-// A follower's peer is its leader, and a leader's is any node.
+// Targets the triggering node or a peer: the leader for a follower, otherwise a random node.
 Fault Faults::draw_aimed(NodeId cued, NodeId leader) {
   Class& of = classes_[static_cast<unsigned>(FaultClass::aimed)];
   const NodeId peer = leader.nobody() || leader == cued ? draw_node(of, {}) : leader;
@@ -124,13 +124,13 @@ NodeId Faults::draw_target(Hits hits, Class& of, NodeId leader) const {
   return {};
 }
 
-/// What a class draws besides a node and a length.
+/// Generates the class-specific parameters of `fault`.
 void Faults::draw_details(Class& of, NodeId leader, Fault& fault) const {
   using enum FaultClass;
   const FaultClass kind = fault.kind;
   if (kind == partition) draw_partition(of, leader, fault);
   if (kind == one_way || kind == jam || kind == kind_loss) draw_link(of, leader, fault);
-  if (kind == kind_loss) {  // a fixed range, so that new kinds of messages change no draw
+  if (kind == kind_loss) {  // a fixed range, so that new message types change no seed
     constexpr u64 kFirst = raft::RequestVote::kFrameKind;
     constexpr u64 kLast = raft::ReadRoundReply::kFrameKind;
     fault.message = static_cast<wire::FrameKind>(kFirst + of.place.below(kLast - kFirst + 1));
@@ -150,7 +150,7 @@ void Faults::draw_details(Class& of, NodeId leader, Fault& fault) const {
     fault.node = draw_node(of, leader);
     fault.order = draw_order(of, fault.node);
   }
-  if (kind == coup) {  // without a leader there is nobody to depose
+  if (kind == coup) {  // has no effect if there is no leader
     fault.node = leader;
     fault.order = draw_order(of, leader);
   }
@@ -158,8 +158,8 @@ void Faults::draw_details(Class& of, NodeId leader, Fault& fault) const {
     fault.nth = static_cast<u32>(2 + of.place.below(7));
     fault.crash = of.place.chance({1, 4}) ? CrashKind::machine : CrashKind::process;
   }
-  // From 0 to upgrade_ahead_max minors ahead of ours, and never behind: a node that is behind has
-  // no version in common with one that is two ahead.
+  // Version offsets stay within 0 to `upgrade_ahead_max`. A node with a negative offset would have
+  // no protocol version in common with one that is two ahead.
   if (kind == upgrade) {
     fault.nth = static_cast<u32>(1 + of.place.below(options_.upgrade_ahead_max));
   }
@@ -179,7 +179,7 @@ void Faults::draw_partition(Class& of, NodeId leader, Fault& fault) const {
   fault.side = isolates ? 1U << (alone.value - 1) : split;
 }
 
-// One direction of one link, or all that a node sends, or all that it hears.
+// Chooses one directed link, all outgoing links of a node, or all its incoming links.
 void Faults::draw_link(Class& of, NodeId leader, Fault& fault) const {
   const NodeId node = draw_node(of, leader);
   const u64 extent = of.place.below(4);
@@ -193,7 +193,7 @@ void Faults::draw_link(Class& of, NodeId leader, Fault& fault) const {
   }
 }
 
-/// `first`, if it is a node, and the others in a drawn order.
+/// A random permutation of the nodes that starts with `first`, if that is set.
 NodeOrder Faults::draw_order(Class& of, NodeId first) const {
   NodeOrder order;
   order.count = nodes_;
@@ -205,7 +205,7 @@ NodeOrder Faults::draw_order(Class& of, NodeId first) const {
   return order;
 }
 
-// At least one node is cut off. The order in which they are joined again is drawn separately.
+// Isolates at least one node. The reconnection order is shuffled independently.
 void Faults::draw_swizzle(Class& of, Fault& fault) const {
   fault.order = draw_order(of, {});
   fault.order.count = static_cast<u32>(1 + of.place.below(nodes_));

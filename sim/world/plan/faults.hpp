@@ -1,7 +1,7 @@
-// Draws faults: when each class strikes, whom, and for how long.
+// Generates random faults: their times, targets and durations.
 //
-// Each class has random streams of its own, so switching one off changes no other. The world, its
-// links and its disks know what is broken at the moment.
+// Each fault class has its own random streams, so disabling one does not affect the others. Active
+// faults are tracked elsewhere, by the world, its links and its disks.
 #pragma once
 
 #include <optional>
@@ -15,27 +15,28 @@
 
 namespace snowflk::sim {
 
-/// One fault, as drawn. Its class decides which members have a meaning.
+/// The parameters of one fault. `kind` determines which fields are used.
 struct Fault {
   FaultClass kind = FaultClass::process_crash;
-  NodeId node;      // whom it hits; nobody: the cluster
-  NodeId other;     // the other end of a link; nobody: all links of `node`
-  u32 side = 0;     // of a partition: the nodes of one side, bit id - 1
-  Duration length;  // zero: it has none
+  NodeId node;      // the target; unset for the whole cluster
+  NodeId other;     // the other end of a link; unset for all links of `node`
+  u32 side = 0;     // partition: bitmask of the nodes on one side (bit id - 1)
+  Duration length;  // duration, or zero if not applicable
   Duration by;      // how far a clock jumps
-  i64 ppm = 0;      // how fast a clock runs
+  i64 ppm = 0;      // new clock drift
   NetworkShape shape = NetworkShape::bridge;
-  NodeOrder order;    // of a network's shape; or in which order nodes are cut off
-  NodeOrder joined;   // in which order they are joined again
+  NodeOrder order;    // node positions in a partial partition, or isolation order
+  NodeOrder joined;   // the order in which isolated nodes are reconnected
   bool jams = false;  // messages of a cut link are held, not dropped
-  u32 effect = 0;     // of a crash at an effect: effect_name() tells which
-  u32 nth = 1;        // the crash comes at the nth such effect; of a relapse: how many crashes are
-                      // left; of an upgrade: how many versions further
-  u32 part = 0;       // of a coup: which of its cuts; of a lost vote: which copy
+  u32 effect = 0;     // effect_crash: index for effect_name()
+  // effect_crash: which occurrence of the effect; relapse: remaining crashes; upgrade: version
+  // increment
+  u32 nth = 1;
+  u32 part = 0;         // forced leader change: the phase; lost vote: which copy
   bool before = false;  // the crash comes before the effect, else after it
   bool is_aimed = false;
   CrashKind crash = CrashKind::process;
-  wire::FrameKind message = wire::kKindOf<raft::RequestVote>;  // the kind of messages that is lost
+  wire::FrameKind message = wire::kKindOf<raft::RequestVote>;  // the message type to drop
   SNOWFLK_STATE(kind, node, other, side, length, by, ppm, shape, order, joined, jams, effect, nth,
                 part, before, is_aimed, crash, message);
 };
@@ -47,37 +48,37 @@ class Faults {
 
   /// Schedules the first fault of each class that is on.
   void begin(Schedule& schedule);
-  /// Later draws come from other streams (Prng::fork). Which disks may be damaged does not change.
+  /// Reseeds all streams (`Prng::fork`). The set of corruptible disks does not change.
   void fork(u64 number);
-  /// What the verb `chaos` does.
+  /// Implements the scenario step `chaos`: replaces all faults by partitions, crashes and pauses.
   void set_chaos(Duration every, Schedule& schedule);
-  /// After that verb, faults spare the nodes that were never members.
+  /// True after `set_chaos()`. Faults then skip nodes that were never members.
   [[nodiscard]] bool is_scripted() const { return is_scripted_; }
-  /// No more faults come.
+  /// Stops generating faults.
   void stop() { stopped_ = true; }
-  /// Draws the fault of EventKind::fault with `argument`, and schedules the next of its class.
-  /// Nothing when faults have stopped. Half of the faults are aimed at `leader`, if it is known.
+  /// Generates the fault for an `EventKind::fault` event and schedules the next one of its class.
+  /// Returns nullopt after `stop()`. Half of the faults target `leader`, if it is set.
   std::optional<Fault> draw(u64 argument, NodeId leader, Schedule& schedule);
-  /// The argument for a fault of any class at `node` or at a peer of it (sim/world/plan/aim.hpp).
+  /// Encodes the event argument for a targeted fault at `node` or a peer (sim/world/plan/aim.hpp).
   static u64 aimed_at(NodeId node) {
     return u64{node.value} << 8 | static_cast<u64>(FaultClass::aimed);
   }
 
   /// How long a node stays down.
   Duration down_time(NodeId node);
-  /// Whether the operator names the wrong members at the next start of the node.
+  /// Randomly decides whether the node's next start uses a wrong member list.
   bool misleads(NodeId node);
   [[nodiscard]] Prng& rot_stream() { return rot_; }
-  /// Decides which nodes stay in a fault when the others are healed.
+  /// The random stream that selects the permanently faulty nodes.
   [[nodiscard]] Prng& healing_stream() { return healing_; }
   [[nodiscard]] Prng& place_stream(FaultClass kind) {
     return classes_[static_cast<unsigned>(kind)].place;
   }
-  /// Counts a drawn fault that had an effect: the node was up, the link open, the disk not empty.
+  /// Counts a fault that took effect, as opposed to, say, a crash of a node that was already down.
   void count(FaultClass kind) { counts_[static_cast<unsigned>(kind)] += 1; }
   [[nodiscard]] bool enabled(FaultClass kind) const { return interval(kind) != Duration{0}; }
   [[nodiscard]] u64 counted(FaultClass kind) const { return counts_[static_cast<unsigned>(kind)]; }
-  /// Whether rot, and other damage, may hit the disk of `node`.
+  /// Whether the disk of `node` is eligible for corruption.
   [[nodiscard]] bool may_damage(NodeId node) const {
     return std::ranges::count(rotten_, node) != 0;
   }
@@ -109,8 +110,8 @@ class Faults {
   bool is_scripted_ = false;
   Class classes_[kFaultClassCount];
   u64 counts_[kFaultClassCount] = {};
-  std::vector<Prng> down_times_;  // by id - 1
-  std::vector<NodeId> rotten_;    // the nodes whose disks may be damaged, drawn at the start
+  std::vector<Prng> down_times_;  // indexed by node id - 1
+  std::vector<NodeId> rotten_;    // nodes eligible for disk corruption, chosen at the start
   Prng rot_;
   Prng healing_;
   SNOWFLK_STATE(options_, nodes_, SNOWFLK_NOT_STATE(system_), stopped_, is_scripted_, classes_,

@@ -1,4 +1,4 @@
-// Faults that have begun and are not over. Each has an EventKind::fault_goes_on with its place.
+// Tracks active faults. Each has a pending event that refers to it by index.
 #pragma once
 
 #include <optional>
@@ -11,26 +11,26 @@
 
 namespace snowflk::sim {
 
-/// A fault that is not over. Its next event ends it or, with `begins`, begins its next part.
+/// An active fault. Its next event ends it or, if `begins` is set, starts its next phase.
 struct OngoingFault {
   Fault fault;
-  u64 cut = 0;                          // the links that it cuts (Cuts::add); 0: none
-  std::optional<Duration> begins = {};  // how long that part lasts
+  u64 cut = 0;                          // id of its partition (Cuts::add), or 0
+  std::optional<Duration> begins = {};  // duration of the next phase
   SNOWFLK_STATE(fault, cut, begins);
 };
 
 class OngoingFaults {
  public:
-  /// The fault ends, or goes on, after `wait`.
+  /// Registers a fault and schedules its next event after `wait`.
   void add(const OngoingFault& ongoing, Duration wait, Present present);
-  /// Likewise for the fault at `place`, which becomes `ongoing`.
+  /// Replaces the fault at the given index and schedules its next event after `wait`.
   void renew(u64 place, const OngoingFault& ongoing, Duration wait, Present present);
-  /// Cuts links for the length of the fault.
+  /// Blocks links for the duration of the fault.
   void add_cuts(const Fault& fault, std::span<const Cut> cuts, Links& links, Present present);
   [[nodiscard]] OngoingFault at(u64 place) const { return ongoing_[place]; }
 
  private:
-  std::vector<OngoingFault> ongoing_;  // It never shrinks, so places stay valid.
+  std::vector<OngoingFault> ongoing_;  // Append-only, so indexes stay valid.
   SNOWFLK_STATE(ongoing_);
 };
 

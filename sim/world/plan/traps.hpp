@@ -1,4 +1,4 @@
-// Crashes that scripts and faults order: for a time, or as a trap that waits for a named effect.
+// Pending crashes: scheduled for a time, or armed as a trigger on an effect such as a sync.
 #pragma once
 
 #include <algorithm>
@@ -16,9 +16,9 @@ namespace snowflk::sim {
 struct OrderedCrash {
   CrashKind kind = CrashKind::process;
   Unsynced unsynced = Unsynced::drawn;
-  bool comes_back = true;    // by its supervisor
-  u8 under_way = kAllLanes;  // Disk::leave_under_way()
-  // Of an upgrade: the version from the next start on. A node that is down can be upgraded too.
+  bool comes_back = true;    // restart automatically
+  u8 under_way = kAllLanes;  // disk queues whose first operation is in flight
+  // For an upgrade: the version of the next start. A stopped node can be upgraded too.
   std::optional<i64> version = std::nullopt;
 
   [[nodiscard]] u64 packed() const {
@@ -41,24 +41,24 @@ struct OrderedCrash {
   static constexpr i64 kVersionShift = 8;  // so that 0 means: no upgrade
 };
 
-/// The effects at which a random world may crash a node: disk actions, frames, replies to clients.
-/// Worlds draw them by number, so the list is frozen: a longer one needs a new generator version.
+/// The number of effects at which a random fault may crash a node: disk actions, frames and client
+/// replies. They are chosen by index, so extending the list needs a new generator version.
 inline constexpr u32 kEffectCount = 21;
 /// REQUIRES: number < kEffectCount.
 std::string_view effect_name(u32 number);
 
-/// A crash at the `nth` effect of a kind, from now on.
+/// A crash trigger: crashes `node` at the `nth` occurrence of `effect` after it is armed.
 struct Trap {
   NodeId node;
   std::string effect;  // a disk action ("sync"), a frame ("request_vote_reply"), or "reply"
   u32 nth = 1;
-  bool before = false;  // else after: the operation is done, the frame is on its way
+  bool before = false;  // crash before the effect instead of after it
   CrashKind crash = CrashKind::process;
-  Unsynced unsynced = Unsynced::drawn;  // of a machine
-  std::string kept = {};                // if `unsynced` is chosen (Disk::choose)
-  bool comes_back = false;              // of a random fault: a supervisor starts it again
-  VirtualTime until = kEndOfTime;       // then it is taken away
-  bool loses_vote = false;              // fires once the node has told of a vote that can be lost
+  Unsynced unsynced = Unsynced::drawn;  // for a power failure
+  std::string kept = {};                // surviving data for Unsynced::chosen (Disk::choose)
+  bool comes_back = false;              // restart automatically; set by random faults
+  VirtualTime until = kEndOfTime;       // when the trigger expires
+  bool loses_vote = false;              // fire only while there is a stored vote to destroy
   SNOWFLK_STATE(node, effect, nth, before, crash, unsynced, kept, comes_back, until, loses_vote);
   friend bool operator==(const Trap&, const Trap&) = default;
 };
@@ -71,18 +71,18 @@ class Traps {
   [[nodiscard]] bool is_laid(const Trap& trap) const {
     return std::ranges::find(traps_, trap) != traps_.end();
   }
-  /// Whether a trap of `node` waits for a vote that can be lost.
+  /// Whether `node` has a crash trigger armed by a `lost_vote` fault.
   [[nodiscard]] bool any_for_votes(NodeId node) const {
     return std::ranges::any_of(
         traps_, [&](const Trap& trap) { return trap.loses_vote && trap.node == node; });
   }
-  /// `node` is about to do `effect`. Removes and returns the trap that fires, if any.
+  /// Call when `node` is about to perform `effect`. Removes and returns any trigger that fires.
   std::optional<Trap> fire(NodeId node, std::string_view effect, bool vote_at_stake,
                            VirtualTime now);
   void disarm_random() {
     std::erase_if(traps_, [](const Trap& trap) { return trap.comes_back; });
   }
-  /// All are taken away.
+  /// Removes all crash triggers.
   void disarm() { traps_.clear(); }
 
  private:

@@ -3,7 +3,7 @@
 namespace snowflk::sim {
 namespace {
 
-/// Where that byte of the payload lies; nothing: it is not durable, or there is none.
+/// The disk location of a payload byte, or nullopt if it does not exist or is not durable.
 std::optional<bitcask::RecordLocation> place_of(const SimNode& node, LogIndex index, u64 byte) {
   const raft::Raft* raft = node.raft();
   if (raft == nullptr || index < raft->log().first_index()) return std::nullopt;
@@ -92,7 +92,7 @@ void ScriptControls::pass_deadline(NodeId id) {
 void ScriptControls::advance_clock(NodeId id, Duration by) {
   Host& at = world_.host(id);
   at.clock.advance(world_.now(), by);
-  at.set_drift(at.clock.drift_ppm(), world_.schedule());  // The deadline comes sooner now.
+  at.set_drift(at.clock.drift_ppm(), world_.schedule());  // Reschedules the wake-up.
 }
 
 void ScriptControls::give(NodeId id, ScriptedInput input, LogIndex up_to) {
@@ -222,7 +222,7 @@ void ScriptControls::wipe(NodeId id) {
   static_cast<void>(disk(id).wipe());
   world_.host(id).wiped = true;
   world_.host(id).forgot = true;
-  world_.host(id).given_up = false;  // It refused the directory that is gone.
+  world_.host(id).given_up = false;  // The directory that it rejected is gone.
 }
 
 }  // namespace snowflk::sim

@@ -1,52 +1,51 @@
-// What a script does to a world by hand: crashes, cuts, messages and disk operations one by one.
+// Manual control of a world for scripts: crashes, partitions, single messages and disk operations.
 //
-// What is ordered here happens in the next events, before all else (World::step_ordered()).
+// Events requested here run before all other pending events (`World::step_ordered()`).
 #pragma once
 
 #include "sim/world/world.hpp"
 
 namespace snowflk::sim {
 
-/// Borrows its world.
+/// The world must outlive this object.
 class ScriptControls {
  public:
   explicit ScriptControls(World& world) : world_(world) {}
 
   // ---- Nodes ---------------------------------------------------------------------------------
 
-  /// Ends the process or the machine of `id`, if it is up. It stays down until restart(), unless
-  /// `comes_back`. `under_way`: see Disk::leave_under_way().
+  /// Kills the process of `id` or cuts its power. The node stays down until `restart()` unless
+  /// `comes_back` is set. `under_way` is the bitmask of disk queues with an operation in flight.
   void crash(NodeId id, CrashKind kind, Unsynced unsynced = Unsynced::drawn,
              bool comes_back = false, u8 under_way = kAllLanes);
   /// Cuts the power of the machine; `kept` says what is left of unsynced data (Disk::choose).
   void power_cut(NodeId id, std::string_view kept);
   /// Cuts the power of all machines.
   void power_cut(Unsynced unsynced = Unsynced::drawn, bool comes_back = false);
-  /// No effect on a node that is up. `bootstrap`: an empty directory is no error.
+  /// Starts a stopped node. With `bootstrap`, it accepts an empty data directory.
   void restart(NodeId id, bool bootstrap = false, bool wrong_members = false);
   /// Ends the process of `id`, if it runs. The node has `version` from its next start on.
   void upgrade(NodeId id, i64 version, u8 under_way = kAllLanes);
-  /// From now on, only the script and the healing start nodes.
+  /// Disables automatic restarts until faults are healed.
   void dismiss_supervisor() { world_.lives().dismiss_supervisor(); }
   void pause(NodeId id);
   void resume(NodeId id);
-  /// The node crashes at a named effect, and does not come back by itself.
+  /// Arms a trigger that crashes the node at a named effect, such as a sync.
   void arm_trap(const Trap& trap) { world_.lives().traps().arm(trap); }
   void take_away(const Trap& trap) { world_.lives().traps().take_away(trap); }
-  /// For the faults that only one system has.
+  /// Direct access, for system-specific faults.
   Host& host(NodeId id) { return world_.host(id); }
-  /// `id` stays in `fault` from now on, also when the others are healed. REQUIRES: `fault` is not
-  /// none.
+  /// Injects a permanent fault, which healing does not end. REQUIRES: `fault` is not `none`.
   void leave_out(NodeId id, LastingFault fault);
 
   // ---- Time ----------------------------------------------------------------------------------
 
-  /// While held, a deadline of `id` passes only by pass_deadline(). A node that asks to be woken
-  /// at once is woken all the same, unless `with_work`.
+  /// Suspends or resumes the timers of `id`. Suspended timers fire only through `pass_deadline()`.
+  /// Immediate wake-ups for pending work still happen, unless `with_work` is set.
   void hold_timers(NodeId id, bool held, bool with_work = false);
-  /// The clock of `id` jumps to its deadline, which passes. No effect on a node that is down.
+  /// Advances the clock of `id` to its next deadline and fires the timer. No-op if it is down.
   void pass_deadline(NodeId id);
-  /// `id` gets this input. No effect on a node that is down.
+  /// Injects an input into node `id`. No-op if it is down.
   void give(NodeId id, ScriptedInput input, LogIndex up_to = {});
   void set_drift(NodeId id, i64 ppm) { world_.host(id).set_drift(ppm, world_.schedule()); }
   /// Both clocks of `id` go forward by `by`. REQUIRES: by >= 0.
@@ -56,7 +55,7 @@ class ScriptControls {
   // ---- Links ---------------------------------------------------------------------------------
 
   void cut(NodeId from, NodeId to, LinkState state = LinkState::drop);
-  /// What a jam held arrives in this order.
+  /// Restores a directed link. Buffered messages are delivered in `order`.
   void mend(NodeId from, NodeId to, ReleaseOrder order = ReleaseOrder::drawn);
   /// Cuts `id` off from all other nodes and from clients.
   void isolate(NodeId id);
@@ -64,46 +63,46 @@ class ScriptControls {
   void rejoin(NodeId id, ReleaseOrder order = ReleaseOrder::drawn);
   /// Opens all links, and lets all clients reach their nodes.
   void mend_all(ReleaseOrder order = ReleaseOrder::drawn);
-  /// The nodes of `side` (bit id - 1) reach only each other, and so do the others.
+  /// Partitions the nodes in the bitmask `side` (bit id - 1) from the rest.
   void split(u32 side);
-  /// False: the cluster is too small for that shape.
+  /// Creates a partial partition. Returns false if the cluster is too small for the topology.
   bool shape(NetworkShape shape, const NodeOrder& order);
 
   // ---- Messages and streams ------------------------------------------------------------------
 
   void hold_messages(const MessageFilter& filter) { world_.links().holds().hold(filter); }
-  /// What is held already stays held until it is delivered or dropped.
+  /// Removes a filter. Messages already held stay held until they are delivered or dropped.
   void stop_holding(const MessageFilter& filter) { world_.links().holds().release(filter); }
   void stop_holding_all() { world_.links().holds().release_all(); }
-  /// Delivers the messages that wait though nothing holds messages like them any more.
+  /// Delivers all held messages that no longer match a filter.
   void deliver_unheld();
-  /// The held message arrives; with `keep_copy`, a copy stays held under a new number. Only
-  /// datagrams can be spoiled. REQUIRES: it is held.
+  /// Delivers a held message. With `keep_copy`, a duplicate stays held under a new number. Only
+  /// datagrams can be corrupted. REQUIRES: the message is held.
   void deliver(u64 held, bool keep_copy = false, const Spoiling& spoiling = {});
-  /// REQUIRES: it is held.
+  /// Discards a message. REQUIRES: the message is held.
   void drop(u64 held) { static_cast<void>(world_.links().holds().take(held)); }
-  /// While held, streams come up and break only by crashes, and their ends hear of it only by
-  /// hear_stream().
+  /// Puts peer connections under manual control: only crashes break them, and nodes learn of
+  /// changes only through `hear_stream()`.
   void hold_streams(bool held) { world_.links().streams().hold(held, world_.schedule(), {}); }
-  /// `id` hears that its stream with `peer` is up, or that it broke. False: `id` is down or knows
-  /// it already, or the stream cannot come up.
+  /// Notifies `id` that its connection to `peer` is up or down. Returns false if `id` is down or
+  /// already knows, or if the connection cannot be established.
   bool hear_stream(NodeId id, NodeId peer, bool up);
 
   // ---- Clients -------------------------------------------------------------------------------
 
-  /// `behind`: see Clients::ask().
+  /// Sends a client command to `id`, optionally pipelined after `behind` (see `Clients::ask()`).
   OperationId propose(NodeId id, std::span<const std::string_view> words, Duration timeout,
                       std::optional<OperationId> behind = {});
-  /// The client stops waiting for `operation` and closes its connection. False: it has its answer.
+  /// Times out `operation` and closes its connection. Returns false if it has already completed.
   bool give_up(OperationId operation);
 
   // ---- Disks ---------------------------------------------------------------------------------
 
   void hold_disk(NodeId id, bitcask::Lane lane, bool held);
-  /// The operation that waits on a held lane is done. REQUIRES: Disk::waiting(lane).
+  /// Completes the next operation of a suspended disk queue. REQUIRES: Disk::waiting(lane).
   void finish_disk(NodeId id, bitcask::Lane lane, std::optional<bitcask::DiskError> error = {});
   void hold_reads(NodeId id, bool held) { disk(id).hold_reads(held, world_.schedule()); }
-  /// A held read is done (Disk::finish_held_read). False: no such read waits.
+  /// Completes a held read (`Disk::finish_held_read`). Returns false if there is no such read.
   bool finish_read(NodeId id, std::optional<bitcask::FileId> file, u64 offset, u64 older) {
     return disk(id).finish_held_read(file, offset, older, world_.schedule());
   }
@@ -114,7 +113,7 @@ class ScriptControls {
   }
   /// The next operation of this kind fails.
   void fail_next(NodeId id, DiskActionKind action) { disk(id).fail_next(action); }
-  /// From now on the disk holds only so many bytes more than it does.
+  /// Limits the disk's capacity so that `bytes` of free space remain.
   void leave_room(NodeId id, u64 bytes) {
     DiskOptions options = disk(id).options();
     options.capacity_bytes = disk(id).used_bytes() + bytes;
@@ -127,26 +126,26 @@ class ScriptControls {
   bool rot_byte(NodeId id, bitcask::FileId file, u64 offset) {
     return disk(id).rot_at(file, offset);
   }
-  /// The page of the entry cannot be read, is stale, or is mistaken for that of `other`. False:
-  /// there is no such entry on disk.
+  /// Injects a sector fault into the disk page of entry `index`. Misdirected I/O uses the page of
+  /// entry `other`. Returns false if an entry is not on disk.
   bool blemish_entry(NodeId id, SectorFaultKind kind, LogIndex index, LogIndex other,
                      bool once = false);
-  /// Repeats on this disk the blemish that `told` describes. False: there is no such page.
+  /// Replays a recorded sector fault. Returns false if the page does not exist.
   bool blemish_place(NodeId id, const DiskBlemished& told) { return disk(id).blemish_like(told); }
-  /// False: there is no such file. REQUIRES: the node is down.
+  /// Deletes a file. Returns false if it does not exist. REQUIRES: the node is down.
   bool lose_file(NodeId id, bitcask::FileId file);
-  /// False: there is no such byte. REQUIRES: the node is down.
+  /// Corrupts a file range. Returns false if it does not exist. REQUIRES: the node is down.
   bool damage_range(NodeId id, const RangeDamaged& range) { return disk(id).damage_range(range); }
-  /// REQUIRES: the node is down.
+  /// Erases the data directory. REQUIRES: the node is down.
   void wipe(NodeId id);
-  /// Undoes blemishes and lose_file(); a node that refused its disk for them starts again.
+  /// Undoes sector faults and `lose_file()`, and restarts a node that may have seen them.
   void lift_faults(NodeId id) { world_.host(id).mend_disk(world_.schedule()); }
-  /// From now on, syncs report success and make nothing durable; or they are honest again.
+  /// While `lies` is set, syncs report success without making data durable.
   void set_lying(NodeId id, bool lies) { disk(id).set_lying(lies); }
 
  private:
   [[nodiscard]] Disk& disk(NodeId id) { return world_.host(id).disk; }
-  /// Schedules `pending` as the next event, after those that were ordered before.
+  /// Schedules `pending` to run immediately, after earlier scripted events.
   void order(Pending pending);
 
   World& world_;
