@@ -1,5 +1,5 @@
-// How often clients got an answer to each command of a user's type. A command that always ends in
-// an error is hardly tested.
+// Counts the replies to each command of a user-defined state machine, to reveal commands that
+// always fail and so are barely tested.
 #pragma once
 
 #include <span>
@@ -16,7 +16,7 @@ struct AnswerCount {
   SNOWFLK_STATE(answered, without_error);
 };
 
-/// By the place of the command in the type. Empty for the key-value store.
+/// Indexed like the state machine's command list. Empty for the key-value store.
 std::vector<AnswerCount> count_answers(const History& history, const kv::Service& service);
 
 void add_answers(std::span<const AnswerCount> more, std::vector<AnswerCount>& sum);

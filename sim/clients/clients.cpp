@@ -153,7 +153,7 @@ bool Clients::sends_more(Client& client, u32 number, const AnyMachine* seen) {
   return true;
 }
 
-/// After a command or an answer: a client with nothing more to send or to wait for thinks again.
+/// Starts the next think time once the client has nothing left to send or wait for.
 void Clients::go_on(u32 client_id, Schedule& schedule, EventId cause) {
   const Client& client = client_of(client_id);
   if (client.more == 0 && client.asked.empty()) think_later(client_id, schedule, cause);
@@ -168,7 +168,7 @@ std::optional<Invoked> Clients::think(u64 client_id, const AnyMachine* seen, Sch
   if (client.more > 0) {
     if (!sends_more(client, number, seen)) {
       client.more = 0;
-      go_on(number, schedule, {});  // This is no event, so it is no cause.
+      go_on(number, schedule, {});  // No event is recorded here, so there is no cause.
       return std::nullopt;
     }
   } else if (left_ > 0) {
@@ -208,7 +208,7 @@ std::optional<Invoked> Clients::think(u64 client_id, const AnyMachine* seen, Sch
   return Invoked{.client = number, .operation = operation};
 }
 
-// Most clients stay with their node. A few change it, so that all nodes are asked.
+// Clients occasionally switch nodes, so that every node receives requests.
 void Clients::change_node(Client& client, u32 number, Schedule& schedule, EventId cause) {
   const bool drawn = client.choice.chance({1, 20}) && !is_loyal(number);
   const bool avoids =
@@ -227,13 +227,13 @@ void Clients::turn_to(NodeId named, u32 number, Schedule& schedule, EventId caus
   client.connection = connect(number, named.nobody() ? choose_node(client, number) : named);
 }
 
-// A loyal client always asks the same node, even if that node has just restarted and does not know
-// yet what it has missed.
+// A pinned client always uses the same node, which exercises nodes that have just restarted and are
+// still stale.
 bool Clients::is_loyal(u32 client) const {
   return u64{client} * kMillion <= u64{options_.clients} * options_.loyal_ppm;
 }
 
-/// They are the last ones, because the first ones are loyal.
+/// Sessions go to the highest client ids, because the lowest ones are pinned to a node.
 bool Clients::uses_session(u32 client) const {
   return client <= options_.clients &&
          u64{options_.clients - client} * kMillion < u64{options_.clients} * options_.session_ppm;
@@ -359,7 +359,7 @@ std::optional<Returned> Clients::give_up(u64 operation, Schedule& schedule, Even
   if (asked.outcome != Outcome::pending) return std::nullopt;
   const u32 id = static_cast<u32>(asked.process % kProcessStep);
   Client& client = client_of(id);
-  // Commands that were sent with this one end likewise, each in its own event.
+  // Other commands of the same pipeline time out in their own events.
   if (client.connection != 0) disconnect(client.connection, schedule, event);
   client.connection = 0;
   const OperationId ended{static_cast<u32>(operation)};
@@ -375,7 +375,7 @@ std::optional<Returned> Clients::notice_broken(u64 connection_id, Schedule& sche
   const auto first = std::ranges::find(client.asked, connection_id, &Asked::connection);
   if (first == client.asked.end()) return std::nullopt;
   const OperationId operation = first->operation;
-  // Each command that was sent at once with others ends in its own event.
+  // Each pipelined command ends in its own event.
   if (client.asked.size() > 1) tell_broken_again(connection_id, schedule, event);
   // The node never accepted the connection, so it got none of the requests.
   const bool never_stood = !connection.at_node && connection.dead;

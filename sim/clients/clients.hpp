@@ -1,9 +1,10 @@
-// Simulated clients: each thinks, asks one node, and waits for the answer. A client with a pipeline
-// sends several commands at once. As on a server's connection, these are all reads or all writes.
+// Simulated closed-loop clients. Each waits for a think time, sends a request to one node, and
+// awaits the reply. A pipelining client sends several commands at once; as on a server connection,
+// these are all reads or all writes.
 //
-// Owns the connections and the history. A connection is a stream: it keeps the order of requests
-// and duplicates none. When it breaks, the outcome of a pending request is unknown. A client
-// repeats such a request only if it writes in a session. Each attempt is an operation of its own.
+// Owns the connections and the history. Like TCP, a connection neither reorders nor duplicates. If
+// it breaks, pending requests have an unknown outcome. Only clients with a session retry them, and
+// each attempt is a separate operation in the history.
 #pragma once
 
 #include <map>
@@ -31,44 +32,43 @@ class Clients {
 
   // ---- The workload --------------------------------------------------------------------------
 
-  /// Each client thinks for a while before its first operation.
+  /// Schedules each client's first operation after a random think time.
   void begin(Schedule& schedule);
-  /// At most `operations` more are begun from now on.
+  /// Limits the number of operations that may still start.
   void limit(u32 operations) { left_ = std::min(left_, operations); }
-  /// Together, the clients read each key once more. They think so briefly that this ends `within`
-  /// that time.
+  /// Reads every key once more, shortening think times to finish in about `within` or less.
   void begin_final_reads(Duration within, Schedule& schedule);
-  /// From now on, clients think no longer than `mean` on average, also those that think already.
+  /// Caps the mean think time at `mean`, including for clients that are already waiting.
   void hurry(Duration mean, Schedule& schedule);
-  /// From now on no client asks these nodes (bit id - 1), not even a loyal one. A set of all nodes
-  /// is ignored.
+  /// Makes all clients, even pinned ones, avoid the nodes in this bitmask (bit id - 1). A mask of
+  /// all nodes is treated as empty.
   void avoid(u32 nodes) { avoided_ = nodes == (1U << nodes_) - 1 ? 0 : nodes; }
-  /// Protocol nodes forward nothing. So clients that write go to one of these nodes, unless there
-  /// is none.
+  /// Routes writing clients to the nodes in this bitmask, unless it is empty. Needed for Raft-only
+  /// nodes, which do not forward requests.
   void write_to(u32 leaders) { leaders_ = leaders & ~avoided_; }
-  /// Nor do they park a write until there is a leader. So some clients ask a new leader at once.
+  /// Wakes about half of the writing clients when a leader is elected. Raft-only nodes do not queue
+  /// writes during an election, so a new leader would rarely get one immediately.
   void greet_leader(Schedule& schedule);
-  /// No operation is left to begin, and no client waits.
+  /// Whether all operations have been issued and completed.
   [[nodiscard]] bool done() const;
-  /// For scripts: a new client asks `node` and waits for `timeout`. An unknown command is answered
-  /// at once, as a server does. If the client of `behind` is still connected to `node`, it asks.
+  /// Sends a scripted command to `node` from a new client, or pipelined after the operation
+  /// `behind` if its client is still connected to `node`. An unknown command fails immediately.
   OperationId ask(NodeId node, std::span<const std::string_view> words, Duration timeout,
                   Schedule& schedule, EventId cause, std::optional<OperationId> behind = {});
 
-  // ---- Events at a client; nothing: there is nothing to record --------------------------------
+  // ---- Client events; nullopt means nothing to record -----------------------------------------
 
-  /// client_think. `seen`: as for Workload::draw().
+  /// Handles `client_think` by starting an operation. See `Workload::draw()` for `seen`.
   std::optional<Invoked> think(u64 client_id, const AnyMachine* seen, Schedule& schedule,
                                EventId event);
-  std::optional<Returned> take_reply(u64 slot, Schedule& schedule, EventId event);  // client_reply
-  std::optional<Returned> give_up(u64 operation, Schedule& schedule,
-                                  EventId event);  // client_patience
-  /// client_broken: the client hears that its connection is gone. A pending operation ends.
+  std::optional<Returned> take_reply(u64 slot, Schedule& schedule, EventId event);
+  std::optional<Returned> give_up(u64 operation, Schedule& schedule, EventId event);
+  /// Handles `client_broken`: the client detects a lost connection and ends a pending operation.
   std::optional<Returned> notice_broken(u64 connection_id, Schedule& schedule, EventId event);
 
-  /// A request of a real client, whose words were recorded: `text`, as a client would type it.
+  /// Adds a recorded request of a real client to the history. `text` is the command line.
   OperationId note_request(u64 connection, u64 request, std::string_view text, VirtualTime at);
-  /// The server's reply to such a request; nothing: that is not known.
+  /// Completes a recorded request. Returns nullopt for an unknown request or a malformed reply.
   std::optional<Returned> note_reply(u64 connection, u64 request, Bytes reply, VirtualTime at);
 
   // ---- Events at a node ------------------------------------------------------------------------
@@ -78,7 +78,7 @@ class Clients {
     u64 request = 0;
     u32 client = 0;
     OperationId operation;
-    std::vector<std::byte> bytes;  // of a command, or of a reply
+    std::vector<std::byte> bytes;  // the encoded command or reply
     SNOWFLK_STATE(connection, request, client, operation, bytes);
   };
   /// client_request: returns false and frees the slot if the connection is gone. Otherwise the
@@ -86,9 +86,9 @@ class Clients {
   bool arrives(u64 slot);
   [[nodiscard]] const Parcel& parcel(u64 slot) const { return parcels_[slot]; }
   void release(u64 slot) { parcels_.give_back(slot); }
-  /// client_request, but the node is down. Frees the slot.
+  /// Rejects a request because its node is down. Frees the slot.
   void refuse(u64 slot, Schedule& schedule, EventId cause);
-  /// client_gone: returns whose connection it was, or nothing if the node does not have it.
+  /// Handles `client_gone`. Returns nullopt if the connection is not open at the node.
   std::optional<ClientLeft> leave(u64 connection_id);
 
   // ---- What nodes and faults do ----------------------------------------------------------------
@@ -98,23 +98,23 @@ class Clients {
 
   /// Ignored if the connection is gone.
   void answer(const node::Reply& reply, Schedule& schedule, EventId cause);
-  /// The client closes the connection, and the node hears of it.
+  /// Closes the client's end of the connection and notifies the node.
   void disconnect(u64 connection_id, Schedule& schedule, EventId cause);
-  /// The connection breaks; both ends hear of it.
+  /// Resets the connection and notifies both ends.
   void reset(u64 connection_id, Schedule& schedule, EventId cause);
-  /// All connections of `node` end. Their clients hear of it, unless the machine lost its power.
+  /// Closes all connections of `node`. Clients are notified, except after a power failure.
   void crash(NodeId node, CrashKind kind, Schedule& schedule, EventId cause);
-  /// Draws one of the open connections; 0: none is open.
+  /// Returns a random open connection, or 0 if there is none.
   [[nodiscard]] u64 any_connection(Prng& prng) const;
 
-  /// Later draws come from other streams (Prng::fork).
+  /// Reseeds the clients' random streams (`Prng::fork`).
   void fork(u64 number);
 
   [[nodiscard]] NodeId node_of(u64 connection) const { return connections_[connection - 1].node; }
   [[nodiscard]] const History& history() const { return history_; }
   [[nodiscard]] const Workload& workload() const { return workload_; }
   [[nodiscard]] u64 answered() const { return answered_; }
-  /// The node of a user's store that has given the last result; nobody for other nodes.
+  /// For a user's store, the node that sent the last successful reply. Otherwise unset.
   [[nodiscard]] NodeId last_server() const { return last_server_; }
   /// A final read and the node that was asked. Reads on a connection that the node had already
   /// closed are left out.
@@ -134,10 +134,10 @@ class Clients {
   };
   struct Client {
     u64 connection = 0;        // 0: none
-    std::vector<Asked> asked;  // without an answer, oldest first
-    u32 more = 0;              // commands that it sends before it waits
-    bool reads = false;        // whether these are reads
-    bool scripted = false;     // asks only for a script
+    std::vector<Asked> asked;  // outstanding requests, oldest first
+    u32 more = 0;              // commands left to send in the current pipeline
+    bool reads = false;        // whether the current pipeline consists of reads
+    bool scripted = false;     // sends only scripted commands
     Duration timeout;
     Prng think, choice, commands, values, delay;
     Session session;
@@ -168,7 +168,7 @@ class Clients {
   }
   NodeId choose_node(Client& client, u32 number) const;
   void change_node(Client& client, u32 number, Schedule& schedule, EventId cause);
-  /// After "not done". Nobody: to any node.
+  /// Follows a redirect to `named`, or reconnects to a random node if it is unset.
   void turn_to(NodeId named, u32 number, Schedule& schedule, EventId cause);
   u64 connect(u32 client, NodeId node);
   bool has_final_read() const {
@@ -196,17 +196,17 @@ class Clients {
   u32 leaders_ = 0;
   NodeId last_server_;
   bool final_reads_ = false;
-  std::size_t final_read_ = 0;  // its number
+  std::size_t final_read_ = 0;  // index of the next final read
   std::vector<FinalRead> final_asked_;
   u64 answered_ = 0;
-  std::vector<Client> clients_;          // by id - 1
+  std::vector<Client> clients_;          // indexed by client id - 1
   std::vector<Connection> connections_;  // by id - 1; ids are never reused
   Slots<Parcel> parcels_;
   History history_;
   std::map<std::pair<u64, u64>, OperationId> noted_;  // by connection and request
-  std::vector<std::string> words_;                    // reused
-  std::vector<std::string_view> word_views_;          // reused
-  std::vector<std::byte> resp_;                       // reused
+  std::vector<std::string> words_;                    // scratch buffer
+  std::vector<std::string_view> word_views_;          // scratch buffer
+  std::vector<std::byte> resp_;                       // scratch buffer
   SNOWFLK_STATE(SNOWFLK_NOT_STATE(service_), seed_, nodes_, options_, network_, workload_, left_,
                 avoided_, SNOWFLK_NOT_STATE(leaders_), last_server_, final_reads_, final_read_,
                 final_asked_, answered_, clients_, connections_, parcels_, history_,

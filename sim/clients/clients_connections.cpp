@@ -1,4 +1,4 @@
-// The connections of clients, and what happens at their nodes.
+// Client connections: delivery, disconnects and resets.
 #include <algorithm>
 
 #include "sim/clients/clients.hpp"

@@ -1,4 +1,4 @@
-// The refusal of a user's store, which may name another node.
+// The NOTDONE error with which a user's store rejects a request, optionally with a redirect.
 #pragma once
 
 #include <optional>
@@ -14,7 +14,7 @@ inline std::string not_done_text(NodeId other) {
   return std::string{kNotDone} + (other.nobody() ? "again" : "n" + std::to_string(other.value));
 }
 
-/// The node that a reply names, or nobody.
+/// The redirect target in `reply`, or an unset id.
 inline NodeId node_to_ask(std::string_view reply) {
   const std::size_t at = reply.find(std::string{kNotDone} + 'n');
   if (at == std::string_view::npos) return {};

@@ -13,7 +13,7 @@ struct Call {
   std::vector<kv::Argument> arguments;
 };
 
-// What a seed of an earlier generator version draws must not change.
+// The original SET syntax, kept so that older generator versions produce the same commands.
 constexpr std::string_view kOlderSet = "key value [NX | XX | IFEQ comparison] [GET] [KEEPTTL]";
 bool is_newer(const kv::CommandSpec& spec) {
   return kv::spec_of(spec.op).since >= kv::kDeadlinesSince || (spec.op_flags & kv::kTimed) != 0 ||
@@ -67,7 +67,8 @@ void draw_call(Prng& prng, u64 many, const WordFor& word_for, std::vector<std::s
       }
     }
   }
-  if (caller == Caller::client && words.back() == "KEEPTTL") words.pop_back();  // It had no flag.
+  // A no-op in version 4.
+  if (caller == Caller::client && words.back() == "KEEPTTL") words.pop_back();
 }
 
 }  // namespace snowflk::sim

@@ -1,5 +1,5 @@
-// Random calls of all commands that the machine carries out, with all options that the synopses
-// allow. So a new command, or a new option, is in the swarm as soon as its row is in the table.
+// Generates random commands from the syntax summaries in the command table, so that new commands
+// and options are tested automatically.
 #pragma once
 
 #include <functional>
@@ -11,15 +11,15 @@
 
 namespace snowflk::sim {
 
-/// Whose commands are drawn: those that the table marks with kAdmin, the others that minor 4 had,
-/// or all others but SNOWFLK.EXEC.
+/// The command set: `admin` has the `kAdmin` commands, `client` the other commands of protocol
+/// version 4, and `keyspace` all non-admin commands except transactions.
 enum class Caller : u8 { admin, client, keyspace };
 
-/// Returns the word for a name in a synopsis, such as "key" or "increment".
+/// Generates an argument for a placeholder such as "key" or "increment".
 using WordFor = std::function<std::string(std::string_view name)>;
 
-/// Replaces `words` by a random call. What may be repeated comes up to three times, and rarely up
-/// to `many` times. `favourites`: as in WorkloadOptions.
+/// Replaces `words` with a random command. A repeatable argument occurs up to three times, and
+/// rarely up to `many` times. See `WorkloadOptions` for `favourites`.
 void draw_call(Prng& prng, u64 many, const WordFor& word_for, std::vector<std::string>& words,
                Caller caller = Caller::client, u32 favourites = 0);
 

@@ -5,7 +5,7 @@
 namespace snowflk::sim {
 namespace {
 
-/// Then the client gives up a call, or sends one write without a session.
+/// After this many failures, the client abandons the call or sends one write without a session.
 constexpr u32 kFailuresMax = 4;
 
 }  // namespace
@@ -44,7 +44,7 @@ void Session::ended(Outcome outcome, std::string_view reply, Prng& prng) {
     sequence_ = 0;
   } else if (reply.starts_with("-NOSESSION")) {
     *this = {};
-  } else if (!prng.chance({1, 4})) {  // Otherwise it acts as if the reply were lost.
+  } else if (!prng.chance({1, 4})) {  // One time in four, retry as if the reply were lost.
     if (prng.chance({1, 8})) late_ = earlier_;
     earlier_ = std::exchange(call_, {});
   }

@@ -1,4 +1,4 @@
-// What a simulated client with a session sends: it opens one, numbers its writes, and repeats them.
+// The client side of exactly-once sessions: opens a session, numbers writes, and retries them.
 #pragma once
 
 #include <string>
@@ -11,14 +11,13 @@
 
 namespace snowflk::sim {
 
-/// A copyable value.
 class Session {
  public:
-  /// Turns the write in `words` into what the client sends next. That may be an earlier call.
+  /// Wraps `words` in a session call, or replaces it with a session command or a retry.
   void wrap(std::vector<std::string>& words);
-  /// The last operation of the client has ended. `reply`: in RESP2.
+  /// Handles the completion of the client's last operation. `reply` is in RESP2.
   void ended(Outcome outcome, std::string_view reply, Prng& prng);
-  /// The next command closes the session. The client goes on using it until it is refused.
+  /// Closes the session with the next command. The client keeps using its id until it is rejected.
   void close() {
     if (!id_.empty()) late_ = {"SNOWFLK.SESSION", "CLOSE", id_};
   }
@@ -26,12 +25,12 @@ class Session {
  private:
   enum class Sent : u8 { other, open, call };
 
-  std::string id_;  // empty: it has none
+  std::string id_;  // empty if no session is open
   u64 sequence_ = 0;
-  std::vector<std::string> call_;     // that it repeats; empty: none
-  std::vector<std::string> earlier_;  // the call before that
-  std::vector<std::string> late_;  // an attempt of an earlier call that comes next, as if delayed
-  u32 failures_ = 0;               // of attempts, in a row
+  std::vector<std::string> call_;     // the call being retried, if any
+  std::vector<std::string> earlier_;  // the previous call
+  std::vector<std::string> late_;     // sent next: a delayed duplicate, or a CLOSE
+  u32 failures_ = 0;                  // consecutive failed attempts
   Sent sent_ = Sent::other;
   SNOWFLK_STATE(id_, sequence_, call_, earlier_, late_, failures_, sent_);
 };

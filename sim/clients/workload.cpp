@@ -42,8 +42,8 @@ std::vector<u64> edges_of(const NodeTimes& node) {
   return edges;
 }
 
-constexpr std::size_t kReadsMax = 100;       // of the final reads of keys
-constexpr std::size_t kTriesOfEachRead = 5;  // with random arguments
+constexpr std::size_t kReadsMax = 100;       // maximum number of final reads
+constexpr std::size_t kTriesOfEachRead = 5;  // calls per user-defined read command
 
 std::vector<std::size_t> reads_of(const AnyType& type) {
   std::vector<std::size_t> reads;
@@ -104,7 +104,7 @@ std::string Workload::fresh_value(u32 client, std::size_t key, Prng& values) {
   written_ += 1;
   std::string value = "c" + std::to_string(client) + "." + std::to_string(written_);
   u64 bytes = options_.value_bytes;
-  if (happens(values, options_.edge_ppm)) {  // Keys and headers count too.
+  if (happens(values, options_.edge_ppm)) {  // Mostly undershoot, to allow for key and header.
     bytes = edges_[values.below(edges_.size())] + 2;
     bytes -= std::min(bytes, octaves(values, 1, 255));
   }
@@ -114,7 +114,7 @@ std::string Workload::fresh_value(u32 client, std::size_t key, Prng& values) {
   return value;
 }
 
-/// Small numbers, both ends of 64 bits, and texts that only look like numbers.
+/// Returns a small integer, an int64 boundary value, or a malformed number.
 std::string Workload::any_number(Prng& prng) {
   constexpr std::array kEnds = {INT64_MIN, INT64_MIN + 1, INT64_MAX - 1, INT64_MAX};
   constexpr std::array kOdd = {
@@ -136,9 +136,9 @@ std::string Workload::any_value(u32 client, std::size_t key, Prng& prng, bool ma
   return value;
 }
 
-/// Any command of the table, with arguments of all kinds.
+/// Generates a random command from the command table, with valid or invalid arguments.
 void Workload::draw_any(u32 client, Prng& prng, std::vector<std::string>& words) {
-  // Neither a command nor its reply may exceed its limit. So long values come in short commands.
+  // Only the first arguments may be large, so that commands and replies stay within size limits.
   constexpr std::size_t kWordsWithLongValues = 8;
   constexpr u64 kWordBytesMax = 1 << 20;
   const u64 fitting = kWordBytesMax / (options_.value_bytes + 100 + options_.edge_ppm / 64);
@@ -193,7 +193,7 @@ void Workload::draw(u32 client, Prng& prng, Prng& values, std::vector<std::strin
     words = {"SET", keys_[key], fresh_value(client, key, values)};
     if (commands_ != CommandMix::registers_with_cas || last.empty() || prng.chance({1, 2})) return;
     words.insert(words.end(), {"IFEQ", last});
-    if (prng.chance({1, 2})) last_values_[key] = last;  // So two may compete for one value.
+    if (prng.chance({1, 2})) last_values_[key] = last;  // Lets two CAS operations race.
     return;
   }
   if (options_.keyspace_ppm != 0 && happens(values, options_.keyspace_ppm)) {
@@ -229,7 +229,7 @@ void Workload::draw_usual(u32 client, Prng& prng, Prng& values, std::vector<std:
     words = {"INCRBY", keys_[counter_key(prng)]};
     words.push_back(std::to_string(1 + prng.below(9)));
   } else if (die < 79) {
-    // Most often this is no integer: an error that all must agree on.
+    // The value is rarely an integer, so this tests that replicas agree on errors.
     words = {"INCR", keys_[string_key(prng)]};
   } else if (die < 83) {
     words = {"GETDEL", keys_[string_key(prng)]};

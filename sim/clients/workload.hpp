@@ -1,6 +1,6 @@
-// The commands of simulated clients: a mix over few keys, so that clients compete. Most values are
-// written once, so a read tells which write it saw. Clients of a user's type draw from its
-// commands.
+// Generates client commands over a small key set, to create contention. Most values are unique, so
+// a read identifies the write that it observed. For a user-defined state machine, commands come
+// from its own command list.
 #pragma once
 
 #include <map>
@@ -22,24 +22,24 @@ namespace snowflk::sim {
 class Workload {
  public:
   Workload() = default;
-  /// `type`: a user's; null: the key-value store.
+  /// `type` is a user-defined state machine, or null for the key-value store.
   explicit Workload(const WorkloadOptions& options, const AnyType* type = nullptr,
                     CommandMix commands = CommandMix::all, const NodeTimes& node = {});
 
-  /// Replaces `words` by the next command of `client`. Three quarters of the keys hold strings
-  /// ("k0", "k1" …), the rest counters ("n0" …); few commands use the wrong kind. `values` decides
-  /// which values are empty, and draws the calls that are picked from the whole table of commands.
-  /// `seen`: the state that the draw() of a user's command gets; null: a new one.
+  /// Replaces `words` with the next command of `client`. Three quarters of the keys hold strings
+  /// ("k0", "k1" …), the rest counters ("n0" …); a few commands use the wrong kind. `values` is the
+  /// random stream for value sizes and for commands from the full command table. `seen` is passed
+  /// to the `draw()` of a user-defined command; null means the initial state.
   void draw(u32 client, Prng& prng, Prng& values, std::vector<std::string>& words,
             const AnyMachine* seen = nullptr);
-  /// The final reads are numbered from 0. Together they read all that clients can see: each key, or
-  /// what a user's type answers.
+  /// The number of reads at the end of a run, which cover the keys or the read commands of a
+  /// user-defined state machine.
   [[nodiscard]] std::size_t final_reads() const;
-  /// Replaces `words` by the final read `number`, or by several together. Returns the next number.
+  /// Generates final read `number`, possibly batched with later ones. Returns the next number.
   std::size_t draw_final_read(std::size_t number, std::vector<std::string>& words,
                               const AnyMachine* seen = nullptr) const;
   [[nodiscard]] bool uses_registers() const { return commands_ >= CommandMix::registers; }
-  /// `client` has got the reply to `operation`.
+  /// Records the reply to a WATCH, for use in the client's next transaction.
   void answered(u32 client, const History& history, const Operation& operation);
 
  private:
@@ -51,20 +51,20 @@ class Workload {
   void draw_usual(u32 client, Prng& prng, Prng& values, std::vector<std::string>& words);
   std::string any_value(u32 client, std::size_t key, Prng& prng, bool may_be_long);
   static std::string any_number(Prng& prng);
-  // workload_keyspace.cpp
+  // Defined in workload_keyspace.cpp.
   void draw_keyspace(u32 client, Prng& prng, std::vector<std::string>& words);
   void draw_single(u32 client, Prng& prng, std::vector<std::string>& words);
 
   const AnyType* type_ = nullptr;
   CommandMix commands_ = CommandMix::all;
-  std::vector<u64> edges_;  // the sizes at which a node takes another path
+  std::vector<u64> edges_;  // size thresholds at which a node changes code path
   WorkloadOptions options_;
-  std::vector<std::string> keys_;         // for strings, then for counters, then odd ones
+  std::vector<std::string> keys_;         // string keys, then counters, then edge-case keys
   std::size_t string_keys_ = 0;           // how many hold strings
   std::size_t counter_keys_ = 0;          // how many hold counters
   std::vector<std::string> last_values_;  // by key: the last value of any command, for IFEQ
   u64 written_ = 0;
-  std::map<u32, std::vector<std::string>> watched_;  // by client: the words of its preconditions
+  std::map<u32, std::vector<std::string>> watched_;  // by client: WATCH preconditions
   SNOWFLK_STATE(SNOWFLK_NOT_STATE(type_, commands_, edges_), options_, keys_, string_keys_,
                 counter_keys_, last_values_, written_, watched_);
 };

@@ -1,4 +1,4 @@
-// The commands of simulated clients that use deadlines, transactions and scans.
+// Generates client commands that use key expiry, transactions and scans.
 #include <array>
 #include <utility>
 
@@ -15,7 +15,7 @@ std::string one_of(Prng& prng, std::initializer_list<std::string_view> words) {
   return std::string{words.begin()[prng.below(words.size())]};
 }
 
-/// Wall clocks begin within 1000 s after kWorldBeganMs. Most spans end within a run.
+/// Wall clocks start within 1000 s of `kWorldBeganMs`. Most TTLs expire during the run.
 std::optional<std::string> plausible_word(std::string_view name, Prng& prng) {
   if (name == "seconds") return one_of(prng, {"1", "1", "2", "5", "1000"});
   if (name == "milliseconds") return std::to_string(octaves(prng, u64{1}, u64{4096}));
@@ -33,7 +33,7 @@ std::optional<std::string> plausible_word(std::string_view name, Prng& prng) {
   return std::nullopt;
 }
 
-/// Such a deadline often falls on the stamp of an entry.
+/// Generates edge cases, such as expiry times that are likely to equal an entry's timestamp.
 std::optional<std::string> edge_word(std::string_view name, Prng& prng) {
   const i64 soon = kWorldBeganMs + static_cast<i64>(prng.below(8'000));
   if (name.starts_with("unix-")) return std::to_string(name == "unix-seconds" ? soon / 1000 : soon);
@@ -50,7 +50,7 @@ bool is_encodable(const std::vector<std::string>& words) {
 
 }  // namespace
 
-/// A flush is rare, so that stores grow.
+/// Generates one non-transactional command. Flushes are made rare so that the store can grow.
 void Workload::draw_single(u32 client, Prng& prng, std::vector<std::string>& words) {
   std::size_t key = 0;
   const auto word_for = [&](std::string_view name) -> std::string {
