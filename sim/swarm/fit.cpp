@@ -35,7 +35,7 @@ void fit_clients(WorldOptions& options) {
   avoid_keys_in_doubt(options);
   const bool is_store = options.type == &kv::key_value_type();
   if (!is_store) workload.keyspace_ppm = 0;
-  // A count or a list of all keys would show clients the key that such a world tampers with.
+  // Commands that count or list all keys would expose the injected divergence to clients.
   if (options.faults.diverge_every != Duration{0}) workload.keyspace_ppm = workload.any_ppm = 0;
   if (workload.keyspace_ppm != 0) {
     workload.long_value_bytes = std::min(workload.long_value_bytes, 100'000U);
@@ -49,7 +49,7 @@ void fit_clients(WorldOptions& options) {
 void fit_to_model(const WorldOptions& before, WorldOptions& options) {
   NodeTimes& node = options.node;
   FaultOptions& faults = options.faults;
-  // Only a leader that stays in office notices an older copy.
+  // Only a stable leader detects a directory rollback, so discard the mutation.
   if (before.faults.roll_back_every != Duration{0} || faults.roll_back_every != Duration{0}) {
     options = before;
     return;
@@ -63,7 +63,7 @@ void fit_to_model(const WorldOptions& before, WorldOptions& options) {
   node.lease_drift_ppm =
       std::max(node.lease_drift_ppm, drifts_anew ? u32{kDriftPpmMax} : options.clock.drift_ppm_max);
   options.system->fit_options(before, options);
-  // keep_within_bounds() adds the time for comparisons, so it must not find that of the parent.
+  // Reset the timeout, or `keep_within_bounds()` would add the divergence detection time twice.
   if (faults.diverge_every != Duration{0}) options.converge_within = seconds(30);
   Draft draft;
   draft.options = options;

@@ -1,4 +1,4 @@
-// Makes any mix of options a world from which a cluster must recover (docs/test/SWARM.md).
+// Adjusts mutated options so that they stay within the fault model (docs/test/SWARM.md).
 #pragma once
 
 #include "sim/base/options.hpp"

@@ -1,4 +1,4 @@
-// Draws of the whole world: its size, how many of its faults it keeps, and which focuses it has.
+// Generates world-level choices: cluster size, fault density and stress profiles.
 #include <iterator>
 #include <span>
 
@@ -11,8 +11,8 @@
 namespace snowflk::sim::swarm {
 namespace {
 
-/// Each of these faults stays on with the chance `stays`. Each takes one number from the stream, so
-/// the lists never change.
+/// Keeps each fault with probability `stays`. Do not change the lists: each entry consumes one
+/// random number.
 void thin_faults(Prng& prng, Ratio stays, WorldOptions& options) {
   const auto thin_one = [&](auto& fault) {
     if (!prng.chance(stays)) fault = {};
@@ -42,8 +42,8 @@ void thin_faults(Prng& prng, Ratio stays, WorldOptions& options) {
        faults.command_every, faults.aimed_every, faults.change_every, faults.transfer_every);
 }
 
-/// Any fault beside the focus may depose the leader or excuse a node, and then the strictest checks
-/// are silent.
+/// Disables all faults before a profile is applied. Unrelated faults could depose the leader or
+/// make the strictest checks skip a node.
 void clear_for_focus(WorldOptions& options) {
   options = calmed(options);
   options.versions.clear();
@@ -51,7 +51,7 @@ void clear_for_focus(WorldOptions& options) {
   options.workload.readers = 0;
 }
 
-/// A world of fewer than three nodes gets no focus, because it has no minority that may fail.
+/// Applies a random profile, unless the cluster is too small to tolerate a failed node.
 void apply_any_focus(Prng& prng, Draft& draft) {
   const std::span<const FocusRow> rows = focuses_of(draft.generator);
   FocusRow chosen = rows[prng.below(rows.size())];
@@ -82,8 +82,8 @@ void draw_calm(Draft& draft) {
   if (draft.is_calm) draft.options = calmed(draft.options);
 }
 
-/// A focus shows most where the cluster makes progress, so such worlds have fewer other faults.
-/// Logs conflict most where leaders change often, so most other worlds keep all of theirs.
+/// Worlds with a profile keep few other faults, because profiles need the cluster to make progress.
+/// Most other worlds keep all faults, because frequent leader changes cause log conflicts.
 void draw_fewer_faults(Draft& draft) {
   Prng& prng = draft.prng;
   constexpr u64 kEighths[] = {2, 4, 8, 8, 8, 8};
@@ -105,12 +105,12 @@ void draw_lone_focus(Draft& draft) {
 
 void apply_lone_focus(Draft& draft) {
   clear_for_focus(draft.options);
-  Prng prng = draft.prng;  // A copy: the draws of mixed worlds take the same numbers.
+  Prng prng = draft.prng;  // A copy, so that the shared stream does not advance.
   apply_any_focus(prng, draft);
   if (first_version(draft.options) < 0 && prng.chance({1, 2})) {
     draft.options.node.minor = kOldestMinor;
     draft.options.node.introductions =
-        false;  // Minor 3 has none, and a new cluster needs them from all.
+        false;  // Protocol version 3 lacks the handshake that bootstrap would need.
   }
 }
 
@@ -124,7 +124,7 @@ void apply_mixed_focuses(Draft& draft) {
     const Draft before = draft;
     apply_any_focus(draft.prng, draft);
     if (draft.options.faults.roll_back_every == Duration{0}) continue;
-    // Only a leader that stays notices an older copy, so this focus is applied again, alone.
+    // Only a stable leader detects a rollback, so reapply this profile without other faults.
     draft = before;
     draft.has_lone_focus = true;
     apply_lone_focus(draft);
@@ -132,7 +132,7 @@ void apply_mixed_focuses(Draft& draft) {
   }
 }
 
-/// The world has one of the first focuses, and no other fault.
+/// May replace all faults with one of the profiles of generator version 8.
 void draw_early_focus(Draft& draft) {
   WorldOptions& options = draft.options;
   const u64 seed = options.seed;
@@ -142,7 +142,7 @@ void draw_early_focus(Draft& draft) {
   focuses_of(8)[number].focus(stream_of(seed, 1, Stream::swarm_kind), options);
 }
 
-/// The world has one of the focuses that need the storage of a server, and no other fault.
+/// May replace all faults with one of the profiles that need the server's storage features.
 void draw_server_focus(Draft& draft) {
   WorldOptions& options = draft.options;
   NodeTimes& node = options.node;

@@ -13,7 +13,7 @@ struct Range {
   std::string_view option;
   u64 low = 0;
   u64 high = 0;
-  Ratio off{0, 1};  // So many draws give `usual` instead.
+  Ratio off{0, 1};  // probability of using `usual` instead of a sample
   u64 usual = 0;
 };
 
@@ -93,7 +93,7 @@ constexpr Range kRanges[] = {
     {"lease_drift_ppm", 200, 500'000},
 };
 
-/// Only the draws of table.cpp set these, because they work only together with other options.
+/// Options that are never resampled, because they are valid only in combination with others.
 constexpr std::string_view kTied[] = {"garbage_ppm",
                                       "lying_sync_ppm",
                                       "roll_back_every_ns",
@@ -152,7 +152,7 @@ std::optional<Range> range_of(const Option& option) {
   }
   for (const BoundRow& row : kBoundRows) {
     if (row.field.name != name) continue;
-    // Short runs reach only the lower octaves of a large bound.
+    // Favour small values, because short runs never reach a large limit.
     const u64 root = u64{1} << (std::bit_width(row.most) / 2);
     return Range{name,
                  std::max<u64>(row.least, 1),
@@ -166,7 +166,7 @@ std::optional<Range> range_of(const Option& option) {
   return std::nullopt;
 }
 
-/// Each option has a stream of its own, so a new one changes no other draw.
+/// Each option has its own random stream, so adding an option does not affect the others.
 void change_options(u64 seed, Ratio share, const std::vector<Option>& others,
                     WorldOptions& options) {
   std::vector<Option> list = list_of(options);

@@ -1,8 +1,8 @@
-// The range of each option of a world. The swarm and the hunt draw options anew from these, so any
-// option can meet any other.
+// The value range of each world option. The swarm and the hunt resample options independently from
+// these ranges, so that any combination can occur.
 //
-// A new switch, share, bound or class of faults has a range by its kind. Any other option needs a
-// row in ranges.cpp, and a test fails until it has one.
+// Booleans, probabilities, node limits and fault intervals have default ranges. Any other new
+// option needs a row in ranges.cpp, which a test enforces.
 #pragma once
 
 #include <string_view>
@@ -12,9 +12,9 @@
 
 namespace snowflk::sim::swarm {
 
-/// Draws this share of the options anew. The result needs fit_to_model().
+/// Resamples each option with probability `share`. Call `fit_to_model()` afterwards.
 void redraw_options(u64 seed, Ratio share, WorldOptions& options);
-/// Likewise, but they get the values of `other`.
+/// Copies each option from `other` with probability `share`. Call `fit_to_model()` afterwards.
 void borrow_options(u64 seed, Ratio share, const WorldOptions& other, WorldOptions& options);
 
 }  // namespace snowflk::sim::swarm

@@ -20,7 +20,7 @@ void limit_faults(Stage stage, FaultOptions& faults) {
     if (first_stage_of(row.kind) > stage) faults.*row.every = Duration{0};
   }
   faults.left_out_max = 0;
-  // Each world has the fault that its stage is about.
+  // Always enable the stage's main fault: power failures or partitions.
   Duration& every = stage == Stage::crashes ? faults.machine_crash_every : faults.partition_every;
   if (every == Duration{0}) every = seconds(2);
 }

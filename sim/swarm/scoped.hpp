@@ -1,4 +1,4 @@
-// Limits a drawn world to a scope, and to the fault model of its system.
+// Restricts a generated world to the user's `Scope` and to the system's fault model.
 #pragma once
 
 #include "sim/base/options.hpp"

@@ -9,8 +9,8 @@
 namespace snowflk::sim {
 namespace {
 
-/// Minor 5 is needed to switch versions of a type. In most worlds the nodes begin with the older
-/// program, and an operator restarts them so often that some go back and forth.
+/// Sets up rolling upgrades of a user-defined state machine, which need protocol version 5. Nodes
+/// usually start on an older version, and restart often enough that some also downgrade.
 void upgrade_type(u64 seed, WorldOptions& options) {
   options.node.minor = std::max<u32>(options.node.minor, wire::TypeVersion::kSince);
   options.versions.clear();

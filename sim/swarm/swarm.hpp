@@ -1,10 +1,10 @@
-// The swarm draws a run's options from its seed: which faults happen, how often, and how large
-// everything is. table.cpp lists the draws.
+// Swarm testing: derives a run's options from its seed, including which faults occur, their rates,
+// and all sizes. table.cpp lists the generator steps.
 //
-// Each class of faults is off in most seeds. Rates are drawn evenly over octaves. Only a minority
-// of the nodes gets damaged disks, so the others must converge after the faults; `beyond` has no
-// such limit. No disk lies about a sync. In some worlds, a minority stays faulty when the others
-// are healed.
+// Each fault class is disabled in most seeds, so that faults do not always mask one another. Rates
+// are log-uniform. Except in the mode `beyond`, only a minority of nodes gets corrupt disks, so the
+// rest must converge once faults stop. A successful sync is always durable. In some worlds, a
+// minority stays faulty permanently.
 #pragma once
 
 #include "sim/base/modes.hpp"

@@ -1,11 +1,12 @@
-// Every draw of a world, by subject: how often it comes, and which generator versions have it.
+// All steps of the world generator by topic, with their probabilities and generator versions.
 //
-// Today's worlds are the rows that last until kToday. Draws are made in the order of `since` and
-// `turn`, and a later one may overwrite an earlier one. Those with the same `since` share a stream.
+// The current generator consists of the rows whose `until` is `kToday`. Steps run in order of
+// `since` and `turn`, and may overwrite earlier results. Rows with the same `since` share a random
+// stream.
 //
-// What a version draws never changes. So a new version adds a stream and rows, and a draw reads no
-// constant that a release may raise. To change a share, end its row and add another. A row that
-// has ended, or is not for this world, still takes its numbers from the stream.
+// The output of an existing version must never change. A new version therefore adds a stream and
+// rows, and no step may read a constant that a release could raise. To change a probability, retire
+// its row and add another. Retired and ineligible rows still consume their random numbers.
 #include "sim/swarm/table.hpp"
 
 #include <algorithm>
@@ -17,7 +18,7 @@
 namespace snowflk::sim::swarm {
 namespace {
 
-// The worlds among which a draw is made.
+// Predicates that select the worlds to which a step applies.
 bool any(const Draft& /*draft*/) { return true; }
 bool faulty(const Draft& draft) { return !draft.is_calm; }
 bool modern(const Draft& draft) {
@@ -168,7 +169,7 @@ constexpr FocusRow kFocuses[] = {
 };
 // clang-format on
 
-/// The stream of each version, from version 1 on.
+/// The random stream of each generator version, starting with version 1.
 constexpr std::array kStreams{Stream::swarm,
                               Stream::swarm_second,
                               Stream::swarm_third,
@@ -185,7 +186,7 @@ constexpr std::array kStreams{Stream::swarm,
                               Stream::swarm_fourteenth};
 static_assert(kStreams.size() == kGeneratorVersion);
 
-/// Orders the rows by `since` and `turn`. It does not compile if a turn is missing or given twice.
+/// Sorts rows by `since` and `turn`. A missing or duplicate `turn` is a compile error.
 template <class Row, std::size_t kCount>
 consteval std::array<Row, kCount> in_turn(const Row (&rows)[kCount]) {
   std::array<Row, kCount> ordered{};

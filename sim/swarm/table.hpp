@@ -1,4 +1,4 @@
-// The rows of the tables from which the modes `swarm` and `beyond` draw their worlds.
+// Row types of the tables that drive world generation in the modes `swarm` and `beyond`.
 #pragma once
 
 #include <span>
@@ -11,28 +11,28 @@ inline constexpr Ratio kAll{1, 1};
 
 struct DrawRow {
   void (*draw)(Draft& draft) = nullptr;
-  /// How many of the worlds get it. A draw of several faults tosses for each of them.
+  /// The probability of enabling the feature. A step with several faults applies it to each one.
   Ratio share;
-  bool (*among)(const Draft& draft) = nullptr;  // the worlds that can get it
+  bool (*among)(const Draft& draft) = nullptr;  // selects the eligible worlds
   u32 since = 0;                                // the first generator version that has it
-  u32 until = 0;                                // the last one
-  u32 turn = 0;  // its place among the draws with the same `since`, from 1
+  u32 until = 0;                                // the last generator version that has it
+  u32 turn = 0;  // 1-based order among the rows with the same `since`
 };
 
-/// A focus sets the options that must come together to show one sort of bug.
+/// A stress profile: a combination of options that exposes one class of bug.
 struct FocusRow {
   void (*focus)(Prng prng, WorldOptions& options) = nullptr;
-  /// All focuses are picked equally often. Since version 10, only this share of the picks stands,
-  /// and the others are made once more.
+  /// Profiles are picked uniformly. Since generator version 10, a pick is accepted with this
+  /// probability, and otherwise repeated once.
   Ratio kept;
   u32 since = 0;
   u32 turn = 0;
 };
 
-/// The focuses that this generator version has, ordered by `since` and `turn`.
+/// The stress profiles of a generator version, ordered by `since` and `turn`.
 std::span<const FocusRow> focuses_of(u32 generator);
 
-/// Makes the draws that this generator version has, on a world that has only its seed and type.
+/// Runs all steps of a generator version on `options`, whose seed and type must be set.
 void draw_by_table(u32 generator, WorldOptions& options);
 
 }  // namespace snowflk::sim::swarm

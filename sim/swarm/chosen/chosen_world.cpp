@@ -8,7 +8,7 @@
 namespace snowflk::sim {
 namespace {
 
-/// Each draw shrinks to the value that is named first.
+/// Each choice shrinks towards its first argument.
 class Chooser {
  public:
   explicit Chooser(const Choose& choose) : choose_(&choose) {}
@@ -24,7 +24,7 @@ class Chooser {
     return values[between(0, values.size() - 1)];
   }
 
-  /// `first`, doubled or halved a drawn number of times, but not past `last`.
+  /// `first`, doubled or halved a chosen number of times, but not past `last`.
   u64 octaves(u64 first, u64 last) {
     u64 steps = 0;
     while (std::max(first, last) >> steps > std::min(first, last)) steps += 1;
@@ -100,7 +100,7 @@ FaultOptions Chooser::draw_faults(u32 nodes) {
   faults.disk_full_every = maybe_every(seconds(60), seconds(2));
   faults.disk_full_mean = octaves(milliseconds(100), seconds(2));
   faults.rot_every = maybe_every(seconds(60), seconds(2));
-  faults.rot_nodes_max = nodes - (nodes / 2 + 1);  // a majority keeps its bytes
+  faults.rot_nodes_max = nodes - (nodes / 2 + 1);  // a majority is never corrupted
   return faults;
 }
 
@@ -133,7 +133,7 @@ NodeTimes Chooser::draw_node(const WorkloadOptions& workload) {
   return node;
 }
 
-/// What minor 5 has added to Raft.
+/// Enables the features of protocol version 5: membership changes, transfers, leases and sessions.
 void Chooser::draw_whole_raft(WorldOptions& options) {
   options.node.minor = raft::kWholeRaftSince;
   options.faults.change_every = maybe_every(seconds(4), milliseconds(100));

@@ -1,5 +1,5 @@
-// A world whose options somebody else chooses one by one, such as RapidCheck. Lower choices give a
-// smaller world: fewer clients and operations, rare faults, and then no faults.
+// Builds a world from an external source of choices, such as RapidCheck. Lower choices shrink it:
+// fewer clients and operations, rarer faults, and finally no faults.
 #pragma once
 
 #include <functional>

@@ -7,8 +7,7 @@
 
 namespace snowflk::sim::swarm {
 
-// Only crashes, loss, delay and partitions: faults that are left out cost no time, and two seconds
-// are enough for these four to show what they can.
+// Uses only crashes, message loss, delays and partitions, for which very short runs suffice.
 void draw_lite(u32 generator, WorldOptions& options) {
   Prng prng = stream_of(options.seed, 0, Stream::swarm_lite);
   if (generator >= 9) options.node.minor = kModernMinor;

@@ -1,17 +1,17 @@
-// The draws of the modes other than `swarm`. Each mode has a stream of its own.
+// World generators for the modes other than `swarm`. Each has its own random stream.
 #pragma once
 
 #include "sim/base/options.hpp"
 
 namespace snowflk::sim::swarm {
 
-/// Draws few and mild faults in a small world that is soon over.
+/// Generates a small, short run with a few mild faults.
 void draw_lite(u32 generator, WorldOptions& options);
 
-/// Adds more damage than a cluster must recover from to a world of the mode `swarm`.
+/// Adds damage beyond the fault model to a `swarm` world, so that only safety can be checked.
 void draw_beyond(u32 generator, WorldOptions& options);
 
-/// Draws a world of protocol nodes.
+/// Generates a world of Raft-only nodes.
 void draw_protocol(WorldOptions& options);
 
 }  // namespace snowflk::sim::swarm

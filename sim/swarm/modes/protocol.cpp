@@ -1,5 +1,5 @@
-// The worlds of protocol nodes. Faults come about as often as election timeouts, because a leader
-// that stays tests little.
+// Generates worlds of Raft-only nodes. Faults occur about once per election timeout, because a
+// stable leader exercises little of the protocol.
 #include <iterator>
 
 #include "sim/base/octaves.hpp"
@@ -26,13 +26,14 @@ void draw_links(Prng& prng, NetworkOptions& network) {
   if (prng.chance({1, 2})) network.impossible_ppm = maybe_ppm(prng, 500, 20'000);
 }
 
-/// A world has few classes or many, and shares one rate of faults among them.
+/// Enables a random subset of fault classes. The total fault rate is independent of the subset
+/// size.
 void draw_classes(Prng& prng, u32 nodes, FaultOptions& faults) {
   const u64 eighths = 1 + prng.below(4);
   const Duration every =
       octaves(prng, milliseconds(150), milliseconds(1200)) * static_cast<i64>(eighths);
   using enum FaultClass;
-  // No protocol node reads its wall clock, so clocks do not jump.
+  // No clock jumps: Raft-only nodes never read the wall clock.
   for (const FaultClass kind :
        {process_crash, machine_crash, power_cut, pause, partition, one_way, jam, client_cut, reset,
         stall, shape, swizzle, drift_change, effect_crash, coup, relapse, kind_loss, aimed}) {
@@ -81,13 +82,13 @@ void draw_protocol(WorldOptions& options) {
   if (prng.chance({1, 3})) node.election_timeout_max = milliseconds(200);
   if (prng.chance({1, 2})) node.entries_per_message_max = octaves(prng, 1, 4);
   if (prng.chance({1, 4})) node.inflight_messages_max = octaves(prng, 1, 4);
-  // A leader that cannot hear may then lead for ever, so the healing must reach all nodes.
+  // Without check-quorum, a leader that receives nothing never steps down, so heal every node.
   if (prng.chance({1, 4})) {
     node.check_quorum = node.leader_stickiness = false;
     options.faults.left_out_max = 0;
   }
   const bool is_calm = prng.chance({1, 32});
-  // Nodes on one machine share a clock, so no drift ends a tie between their timers.
+  // Models nodes on one machine, where no clock drift breaks ties between election timers.
   if (prng.chance({1, is_calm ? 2U : 8U})) options.clock.drift_ppm_max = 0;
   if (is_calm) options = calmed(options);
 }

@@ -1,4 +1,4 @@
-// Draws of the clients, and the workloads that several focuses share.
+// Generates client options, and defines the workloads shared by several stress profiles.
 #include <algorithm>
 
 #include "sim/base/octaves.hpp"
@@ -11,15 +11,14 @@ void use_sessions(Prng prng, WorldOptions& options) {
   options.workload.session_ppm = prng.chance({1, 2}) ? kMillion : kMillion / 2;
   if (prng.chance({1, 3})) options.node.sessions_max = octaves(prng, u64{1}, u64{16});
   if (prng.chance({1, 3})) options.node.session_ms_max = octaves(prng, u64{2}, u64{8000});
-  // A single node with damage answers otherwise than the model, so its replies have other sizes.
+  // On a corrupted single node, reply sizes differ from the model's, so keep the default limit.
   const u64 bytes = octaves(prng, u64{1}, u64{4096});
   if (prng.chance({1, 4}) && options.nodes > 1) options.node.session_bytes_max = bytes;
 }
 
 }  // namespace
 
-/// Clients have enough to do for most of the time in which faults happen: faults that hit an idle
-/// cluster show little.
+/// Keeps clients busy for most of the fault phase, because an idle cluster exposes few bugs.
 void draw_workload(Draft& draft) {
   Prng& prng = draft.prng;
   WorkloadOptions& workload = draft.options.workload;
@@ -30,7 +29,7 @@ void draw_workload(Draft& draft) {
   const bool large = prng.chance({1, 6});
   const u64 small_value = octaves(prng, 4, 200);
   const u64 large_value = octaves(prng, 500, 4'000);
-  const u64 wide_value = octaves(prng, 2'000, 12'000);  // so large that narrow links get full
+  const u64 wide_value = octaves(prng, 2'000, 12'000);  // saturates bandwidth-limited links
   workload.value_bytes = static_cast<u32>(large ? large_value : small_value);
   if (draft.options.network.bytes_per_second != 0) {
     workload.value_bytes = static_cast<u32>(wide_value);
@@ -76,18 +75,18 @@ void draw_colliding_keys(Draft& draft) {
   WorkloadOptions& workload = draft.options.workload;
   if (!draft.toss() || draft.options.type != &kv::key_value_type()) return;
   workload.colliding_keys = std::min(workload.keys, static_cast<u32>(octaves(draft.prng, 4, 256)));
-  draft.options.node.table_keys_max = octaves(draft.prng, 4, 16);  // so that their tables split
+  draft.options.node.table_keys_max = octaves(draft.prng, 4, 16);  // forces hash table splits
 }
 
-/// Clients use deadlines, transactions and scans.
+/// Enables commands with key expiry, transactions and scans.
 void draw_keyspace_commands(Draft& draft) {
   WorldOptions& options = draft.options;
   WorkloadOptions& workload = options.workload;
   if (options.type != &kv::key_value_type() || !draft.toss_high()) return;
-  // A count or a list of all keys would show clients the key that such a world tampers with.
+  // Commands that count or list all keys would expose the injected divergence to clients.
   if (options.faults.diverge_every != Duration{0}) return;
   workload.keyspace_ppm = static_cast<u32>(octaves(draft.prng, u64{62'500}, u64{kMillion}));
-  // The model does not know the limits of a transaction.
+  // Stay below the transaction size limits, which the reference model does not implement.
   workload.long_value_bytes = std::min(workload.long_value_bytes, 100'000U);
   avoid_keys_in_doubt(options);
 }
@@ -98,7 +97,7 @@ void draw_reading_transactions(Draft& draft) {
   if (i64{options.node.minor} + first_version(options) >= 6) options.workload.exec_ro_ppm = 125'000;
 }
 
-/// This is drawn again after the focuses, most of which have clients that wait for each answer.
+/// Runs again after the stress profiles, because most of them disable pipelining.
 void draw_pipelines(Draft& draft) {
   const u32 pipeline = draft.maybe(2, 64);
   if (pipeline != 0 && !draft.options.faults.stop_one_by_one) {

@@ -1,4 +1,4 @@
-// Draws of clocks, and of what relies on them.
+// Generates clock faults and clock-dependent features such as leases.
 #include "sim/base/octaves.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
 
@@ -7,8 +7,7 @@ namespace {
 
 constexpr u32 kLargestDrift = 50'000;  // in parts per million
 
-/// A lease is most likely to be too long where clocks are at their bound, and where elections come
-/// as early as they may.
+/// Lease bugs are most likely to show with maximum clock drift and the earliest possible elections.
 void use_leases(Prng prng, WorldOptions& options) {
   NodeTimes& node = options.node;
   node.leases = true;
@@ -42,7 +41,7 @@ void draw_clock_leaps(Draft& draft) {
   draft.options.faults.clock_leap = octaves(draft.prng, seconds(60), seconds(36'000'000));
 }
 
-/// A jump of the log's time needs a lag, and that comes from a restart or a wrong clock.
+/// Keeps most clocks accurate. Log timestamps then lag and jump only after restarts or clock skew.
 void draw_right_clocks(Draft& draft) {
   if (!draft.toss()) return;
   ClockOptions& clock = draft.options.clock;
@@ -57,7 +56,7 @@ void draw_leases(Draft& draft) {
   if (draft.toss()) use_leases(draft.side_stream(3), draft.options);
 }
 
-/// Timeouts fall exactly on other events only if no clock drifts.
+/// Rounds event times and disables drift, so that timeouts coincide with other events.
 void draw_ticks(Draft& draft) {
   if (!draft.toss() || needs_steady_leader(draft.options)) return;
   draft.options.clock.tick = milliseconds(1);

@@ -1,4 +1,4 @@
-// Draws and focuses of damage: disks lose data, or return the wrong data.
+// Generator steps and stress profiles for disk corruption and data loss.
 #include "sim/base/octaves.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
 
@@ -24,7 +24,7 @@ void draw_stale_last_pages(Draft& draft) {
   }
 }
 
-/// These faults are rare, because each may cost a node early in the run.
+/// These faults are rare, because each may disable a node early in the run.
 void draw_lost_files(Draft& draft) {
   draft.options.faults.lost_file_every = draft.maybe(seconds(1), seconds(16));
   draft.options.faults.wipe_every = draft.maybe(seconds(1), seconds(16));
@@ -52,8 +52,7 @@ void draw_unreadable_metadata(Draft& draft) {
   if (faults.lost_vote_every != Duration{0}) faults.lost_vote_unreadable_ppm = votes;
 }
 
-/// Disks of a minority return other pages than they were asked for, and nodes keep no value in
-/// memory.
+/// Injects misdirected reads on a minority of nodes, with the value cache disabled.
 void misdirect_reads(Prng prng, WorldOptions& options) {
   FaultOptions& faults = options.faults;
   faults.rot_nodes_max = minority_of(options.nodes);
@@ -63,8 +62,7 @@ void misdirect_reads(Prng prng, WorldOptions& options) {
   read_often(prng, options.workload);
 }
 
-/// Disks of a minority return what was written last as it was before, some only once, and many
-/// other reads fail.
+/// Injects stale reads of recent writes on a minority of nodes, and frequent read errors on all.
 void fail_reads(Prng prng, WorldOptions& options) {
   FaultOptions& faults = options.faults;
   faults.rot_nodes_max = minority_of(options.nodes);
@@ -74,17 +72,17 @@ void fail_reads(Prng prng, WorldOptions& options) {
   options.disk.read_error_ppm = static_cast<u32>(octaves(prng, 100'000, 500'000));
   options.node.value_cache_bytes = 0;
   read_often(prng, options.workload);
-  // With stale_once no damage lasts, so no node has an excuse to refuse. With more keys, more reads
-  // go to older pages.
+  // With `stale_once` all faults are transient, so no node may report permanent corruption. More
+  // keys send more reads to older pages.
   faults.stale_once = prng.chance({1, 2});
   if (faults.stale_once) options.workload.keys = 6;
 }
 
-/// One client writes now and then, so the last write is at rest when its node crashes. Some disks
-/// return it as it was before.
+/// One client writes rarely, so nodes are idle when they crash. Some disks then return stale data
+/// for the last write.
 void pause_between_writes(Prng prng, WorldOptions& options) {
   FaultOptions& faults = options.faults;
-  options.nodes = 5;  // Each disk of the minority returns something old only once.
+  options.nodes = 5;  // Allows two faulty disks, as each yields only one stale read.
   faults.rot_nodes_max = minority_of(options.nodes);
   faults.stale_read_every = octaves(prng, milliseconds(400), milliseconds(800));
   faults.stale_last_ppm = 1'000'000;
@@ -126,7 +124,7 @@ void damage_often(Prng prng, WorldOptions& options) {
   options.node.compacts = options.node.repairs = true;
 }
 
-/// Damaged nodes ask for a snapshot while leaders of several terms are in office.
+/// Corrupted nodes request snapshots while leaders of several terms coexist.
 void rebuild_among_leaders(Prng prng, WorldOptions& options) {
   options.nodes = 5;
   damage_often(prng, options);
@@ -140,12 +138,12 @@ void rebuild_among_leaders(Prng prng, WorldOptions& options) {
   options.workload.value_bytes = 200;
 }
 
-/// A single node has damaged values, of which no peer has a copy.
-/// Most bytes lie in files that have left the log, where damage does not stop a start. Commands
-/// that need values come in pipelines, and restarts apply them again.
+/// Corrupts values in a single-node cluster, which cannot repair them. Most data is in compacted
+/// files, where corruption does not prevent startup. Commands that read values are pipelined, and
+/// are reapplied after restarts.
 void damage_a_lone_node(Prng prng, WorldOptions& options) {
   FaultOptions& faults = options.faults;
-  // Not for a user's type: its reads name no key, so no check could excuse a read that fails.
+  // Skip user-defined state machines: their reads have no key to match with the corruption.
   if (kv::service_of(options.type).type() != nullptr) return;
   options.nodes = 1;
   options.chaos = seconds(6);

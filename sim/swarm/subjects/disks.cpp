@@ -1,4 +1,5 @@
-// Draws and focuses of disks that are slow, fail or fill up. damage.cpp has those that lose data.
+// Generator steps and stress profiles for slow, failing or full disks. See damage.cpp for data
+// loss.
 #include "sim/base/octaves.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
 
@@ -31,7 +32,7 @@ void draw_lane_faults(Draft& draft) {
   draft.options.faults.io_error_every = draft.maybe(seconds(2), seconds(30));
 }
 
-/// Snapshots and merges are then under way for much of the time, and meet all else.
+/// Slows snapshots and merges down, so that they overlap with other activity.
 void draw_slow_background(Draft& draft) {
   if (needs_steady_leader(draft.options)) return;
   draft.options.disk.background_delay = draft.maybe(milliseconds(1), milliseconds(30));
@@ -82,8 +83,8 @@ void fill_disks(Prng prng, WorldOptions& options) {
   options.node.compacts = options.node.reserves = true;
 }
 
-/// Many entries are larger than the segment that was made in advance. Answers of followers get
-/// lost, so they have more than their leader knows.
+/// Many entries exceed the preallocated segment. Follower replies are dropped, so followers hold
+/// more entries than the leader knows of.
 void outgrow_segments(Prng prng, WorldOptions& options) {
   options.nodes = 3;
   options.chaos = seconds(3);
@@ -98,9 +99,8 @@ void outgrow_segments(Prng prng, WorldOptions& options) {
   options.node.compacts = true;
 }
 
-/// The disks of some members stay small or slow.
-/// Clients overwrite their keys without a pause. Nodes are away until they need a snapshot, and
-/// crash while they make room for it.
+/// Gives some members small or slow disks under continuous overwrites. Nodes stay down until they
+/// need a snapshot, and crash while freeing space for it.
 void weaken_members(Prng prng, WorldOptions& options) {
   options.nodes = prng.chance({1, 4}) ? 5 : 3;
   options.chaos = seconds(8);
@@ -114,7 +114,7 @@ void weaken_members(Prng prng, WorldOptions& options) {
   } else {
     disk.weak_delay = octaves(prng, milliseconds(10), milliseconds(200));
   }
-  // In some, the others have little more room than they need for themselves.
+  // Sometimes the other nodes have little spare disk space too.
   if (prng.chance({1, 3})) disk.capacity_bytes = octaves(prng, 3'000 << 10, 8'000 << 10);
   FaultOptions& faults = options.faults;
   faults.process_crash_every = maybe_every(prng, seconds(4), seconds(16));

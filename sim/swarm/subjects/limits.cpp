@@ -1,4 +1,4 @@
-// Takes back what was drawn where a cluster could not recover, or a check could not judge.
+// Rules out option combinations that a cluster cannot survive or the checkers cannot verify.
 #include <algorithm>
 
 #include "sim/base/pinned_bounds.hpp"
@@ -7,7 +7,7 @@
 
 namespace snowflk::sim::swarm {
 
-/// No world may go beyond what a cluster must recover from (docs/test/SWARM.md).
+/// Keeps the world within the fault model (docs/test/SWARM.md).
 void keep_within_bounds(Draft& draft) {
   WorldOptions& options = draft.options;
   FaultOptions& faults = options.faults;
@@ -23,23 +23,23 @@ void keep_within_bounds(Draft& draft) {
   options.disk.weak_nodes = std::min(options.disk.weak_nodes, minority);
   options.workload.readers = std::min(options.workload.readers, options.workload.clients - 1);
   if (!options.versions.empty()) options.versions.resize(options.nodes);
-  // The healing starts a node after a drawn time. After a power cut, each client may wait in vain
-  // on its connection for as long as it is patient.
+  // Allow time for random restart delays, and for each client to time out on a connection that a
+  // power failure has silently broken.
   const Duration waits =
       faults.down_mean * 20 + options.workload.timeout * options.workload.clients;
-  // Then the clients share up to a hundred last reads, each of up to six messages.
+  // Also allow for up to 100 final reads of up to six messages each, shared among the clients.
   const Duration way = options.network.delay_min + options.network.delay_mean;
   const Duration reads =
       way * (6 * std::min(options.workload.keys, 100U) / options.workload.clients);
   options.converge_within = std::max(options.converge_within, seconds(10) + waits + reads);
-  // Earlier versions notice neither a wipe nor a state that differs.
+  // Older versions detect neither a wiped directory nor state divergence.
   if (first_version(options) < 0) faults.wipe_every = faults.diverge_every = Duration{0};
   if (!options.node.repairs || !options.node.compacts) faults.diverge_every = Duration{0};
   if (faults.diverge_every == Duration{0}) return;
-  faults.left_out_max = 0;  // Only a majority of right states ends a dispute.
-  // A node that cannot read a value of a slice gives no answer, until the scrub has found that.
+  faults.left_out_max = 0;  // Resolving a divergence needs a majority of correct replicas.
+  // An unreadable value blocks the state comparison until the scrubber finds it.
   if (options.node.scrub_interval == Duration{0}) options.node.scrub_interval = seconds(8);
-  // A comparison comes every ten election timeouts, and covers one slice of the keys.
+  // Replicas compare one slice of the keys every ten election timeouts.
   constexpr i64 kSlicesMax = 16;
   u64& slice = options.node.slice_keys;
   slice = std::min(std::max<u64>(slice, 1 + options.workload.keys / u64{kSlicesMax / 4}),
@@ -48,8 +48,8 @@ void keep_within_bounds(Draft& draft) {
                             options.node.election_timeout_max * (3 * 10 * kSlicesMax);
 }
 
-/// Before minor 5, replicas of a type could differ at its bound. A cluster whose nodes introduce
-/// themselves begins with that rule too.
+/// Before protocol version 5, replicas could diverge at the state size limit, so keep the default
+/// limit there. A newly bootstrapped cluster also starts with the old behaviour.
 void fit_state_bound(Draft& draft) {
   NodeTimes& node = draft.options.node;
   const bool is_older =

@@ -1,4 +1,4 @@
-// Draws of the network: delays, faults of single messages, and cut links.
+// Generates network options: delays, per-message faults and partitions.
 #include "sim/base/octaves.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
 
@@ -23,7 +23,7 @@ void draw_stragglers(Draft& draft) {
   draft.options.network.straggler_delay = octaves(draft.prng, milliseconds(200), seconds(4));
 }
 
-/// Late answers matter most where nodes come back soon after a crash.
+/// Delayed duplicate replies matter most when nodes restart quickly after a crash.
 void draw_late_answers(Draft& draft) {
   NetworkOptions& network = draft.options.network;
   network.late_answer_ppm = draft.maybe(20'000, 400'000);
@@ -39,7 +39,7 @@ void draw_narrow_links(Draft& draft) {
   draft.options.network.bytes_per_second = draft.maybe(64'000, 256'000);
 }
 
-/// Clients that use all commands write less, and should still fill a narrow link.
+/// The full command mix writes less data, but should still saturate a bandwidth-limited link.
 void halve_bandwidth(Draft& draft) { draft.options.network.bytes_per_second /= 2; }
 
 void draw_short_queues(Draft& draft) {

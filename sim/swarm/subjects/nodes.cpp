@@ -1,4 +1,4 @@
-// Draws of the configuration of the nodes.
+// Generates the node configuration.
 #include <algorithm>
 #include <bit>
 #include <iterator>
@@ -9,7 +9,7 @@
 
 namespace snowflk::sim::swarm {
 
-/// "broadcastTime << electionTimeout" (§5.6): a pre-vote and a vote, there and back, fit well.
+/// Keeps "broadcastTime << electionTimeout" (§5.6): a timeout covers at least three round trips.
 void draw_timeouts_and_sizes(Draft& draft) {
   Prng& prng = draft.prng;
   NodeTimes& node = draft.options.node;
@@ -26,7 +26,7 @@ void draw_timeouts_and_sizes(Draft& draft) {
   node.value_cache_bytes = octaves(prng, 1 << 10, 256 << 10);
 }
 
-/// A timeout bounds a queue too: with a brief one, some of its requests are refused and others not.
+/// With a short timeout, only some of the requests that wait for a leader are rejected.
 void draw_brief_waits(Draft& draft) {
   Prng own = draft.side_stream(1);
   if (!own.chance(draft.share)) return;
@@ -42,19 +42,19 @@ void draw_small_segments(Draft& draft) {
 
 void draw_short_steps(Draft& draft) {
   const u32 applies = draft.maybe(1, 32);
-  const u64 reply_bytes = octaves(draft.prng, 4 << 10, 64 << 10);  // Many short errors fit.
+  const u64 reply_bytes = octaves(draft.prng, 4 << 10, 64 << 10);  // fits many error replies
   if (applies == 0) return;
   draft.options.node.applies_per_step_max = applies;
   draft.options.node.reply_bytes_per_step_max = reply_bytes;
 }
 
-/// Up to half of the bounds are small: at most about four times the square root of the usual value.
+/// Lowers up to half of the node limits, to at most about 4 * sqrt(default).
 void draw_small_bounds(Draft& draft) {
   Prng& prng = draft.prng;
   constexpr Ratio kShares[] = {{0, 1}, {1, 8}, {1, 4}, {1, 2}};
   const Ratio share = kShares[prng.below(std::size(kShares))];
   for (const PinnedBound& row : kPinnedBounds) {
-    if (row.member == &NodeBounds::sessions_max) break;  // draw_sessions() has the rest.
+    if (row.member == &NodeBounds::sessions_max) break;  // Later limits are set elsewhere.
     const u64 root = u64{1} << (std::bit_width(row.usual) / 2);
     const u64 most = std::min(row.usual, 4 * std::max(row.least, root));
     const u64 small = octaves(prng, row.least, most);
@@ -92,8 +92,8 @@ void draw_introductions(Draft& draft) { draft.options.node.introductions = draft
 
 void draw_gathered_requests(Draft& draft) { draft.options.node.gathers_requests = draft.toss(); }
 
-/// Switches off check_quorum and leader_stickiness, which safety does not need. A leader that
-/// cannot hear may then lead for ever, so the healing must reach all nodes.
+/// Disables check-quorum and leader stickiness, which safety must not depend on. A leader that
+/// receives nothing then never steps down, so no node may stay faulty.
 void draw_plain_raft(Draft& draft) {
   FaultOptions& faults = draft.options.faults;
   const bool on = draft.toss();

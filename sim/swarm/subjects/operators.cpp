@@ -1,4 +1,5 @@
-// Draws and focuses of what operators do: stops, upgrades, changes of the members, and mistakes.
+// Generator steps and stress profiles for operator actions: restarts, upgrades, membership changes
+// and mistakes.
 #include <algorithm>
 
 #include "sim/base/octaves.hpp"
@@ -9,7 +10,7 @@ namespace {
 
 constexpr u32 kLargestCluster = 9;
 
-/// Members are often changed because a machine is lost.
+/// Adds disk wipes, because replacing a lost machine is a common reason for a membership change.
 void lose_machines(Prng& prng, WorldOptions& options) {
   FaultOptions& faults = options.faults;
   if (first_version(options) < 0) return;  // An earlier version does not notice a wipe.
@@ -18,7 +19,7 @@ void lose_machines(Prng& prng, WorldOptions& options) {
   faults.wrong_start_ppm = kMillion;
 }
 
-/// Some of the nodes found the cluster, and there are others to add. Many clusters begin with one.
+/// Starts with a subset of the nodes, sometimes just one, and enables membership changes.
 void change_members(Prng prng, WorldOptions& options) {
   FaultOptions& faults = options.faults;
   const u32 drawn = options.nodes;
@@ -29,14 +30,14 @@ void change_members(Prng prng, WorldOptions& options) {
       std::clamp(founders + static_cast<u32>(1 + prng.below(8)), drawn, kLargestCluster);
   options.node.joint_changes = prng.chance({5, 6});
   faults.change_every = options.chaos / static_cast<i64>(octaves(prng, u64{8}, u64{128}));
-  // Each newcomer may need a snapshot of several segments, and they get it one after the other.
+  // Joining nodes receive their snapshots one at a time, and each may span several segments.
   if (const u64 rate = options.network.bytes_per_second; rate != 0) {
     const u64 bytes = u64{options.nodes - founders} * 6 * options.node.segment_bytes;
     options.converge_within = options.converge_within + seconds(static_cast<i64>(bytes / rate));
   }
-  // Only the founders may run earlier versions.
+  // Only initial members may run older versions.
   if (options.versions.size() > founders) options.versions.resize(founders);
-  // A change is over after two round trips, so faults at random times seldom meet one.
+  // A membership change takes two round trips, so untargeted faults would rarely hit one.
   const Duration aimed = octaves(prng, milliseconds(100), seconds(1));
   if (prng.chance({1, 2})) faults.aimed_every = aimed;
   if (prng.chance({1, 4})) lose_machines(prng, options);
@@ -82,15 +83,15 @@ void draw_upgrades(Draft& draft) {
   draft.options.faults.upgrade_every = draft.maybe(seconds(1), seconds(16));
 }
 
-/// The cluster begins one minor earlier. That minor cannot tell that a node was wiped.
+/// Starts all nodes one protocol version behind. Skipped with wipes, which that cannot detect.
 void draw_older_start(Draft& draft) {
   if (draft.toss() && draft.options.faults.wipe_every == Duration{0}) {
     draft.options.versions.assign(draft.options.nodes, -1);
   }
 }
 
-/// The share is that of the clusters with an older start that go from minor 3 to 4. All other
-/// worlds get minor 5.
+/// With probability `share`, a cluster that starts one version behind tests the upgrade from
+/// protocol version 3 to 4. All other worlds use version 5.
 void draw_older_minor(Draft& draft) {
   const bool stays = draft.toss() && first_version(draft.options) < 0;
   if (!stays) draft.options.node.minor = kModernMinor;
@@ -109,7 +110,7 @@ void restart_one_by_one(Prng prng, WorldOptions& options) {
   // All messages take the same time, which is less than half a heartbeat.
   options.network.delay_min = octaves(prng, milliseconds(3), milliseconds(24));
   options.network.delay_mean = Duration{0};
-  // Seldom enough that some node asks nothing between two leaders.
+  // Requests are rare enough that some node forwards none between two leader changes.
   options.workload.clients = 6;
   options.workload.loyal_ppm = 1'000'000;
   options.workload.think_mean = octaves(prng, milliseconds(50), milliseconds(800));
@@ -135,7 +136,7 @@ void mix_versions(Prng prng, WorldOptions& options) {
   options.workload.empty_ppm = 0;
 }
 
-/// Directories lose votes and ids, and an operator replaces lost ones, sometimes by mistake.
+/// Nodes lose votes and directory ids, and an operator replaces members, sometimes healthy ones.
 void lose_metadata(Prng prng, WorldOptions& options) {
   FaultOptions& faults = options.faults;
   faults.rot_nodes_max = minority_of(options.nodes);
@@ -149,7 +150,7 @@ void lose_metadata(Prng prng, WorldOptions& options) {
   options.node.introductions = true;
 }
 
-/// An operator sets a follower back to older copies of its directory.
+/// An operator restores a follower from stale copies of its data directory.
 void use_older_copies(Prng prng, WorldOptions& options) {
   write_steadily(prng, options);
   options.node.introductions = true;

@@ -1,4 +1,4 @@
-// Draws and focuses of processes: crashes, pauses, and nodes that never recover.
+// Generator steps and stress profiles for crashes, pauses and permanent node failures.
 #include "sim/base/octaves.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
 
@@ -32,8 +32,8 @@ void draw_nodes_left_out(Draft& draft) {
   if (on) draft.options.faults.left_out_max = left_out;
 }
 
-/// Nodes crash again and again right after their starts, and late answers to one incarnation reach
-/// the next.
+/// Crash loops with delayed replies, so that a restarted node gets replies meant for its previous
+/// process.
 void answer_late(Prng prng, WorldOptions& options) {
   FaultOptions& faults = options.faults;
   faults.relapse_every = octaves(prng, milliseconds(100), milliseconds(400));
@@ -46,7 +46,7 @@ void answer_late(Prng prng, WorldOptions& options) {
   read_often(prng, options.workload);
 }
 
-/// The same with slow disks, whose power fails in some of the crashes: metadata is written over
+/// Crash loops with slow disks and some power failures, to catch metadata that is overwritten
 /// before it is durable.
 void crash_while_writing(Prng prng, WorldOptions& options) {
   FaultOptions& faults = options.faults;
@@ -60,7 +60,7 @@ void crash_while_writing(Prng prng, WorldOptions& options) {
   options.workload.operations = 60;
 }
 
-/// The states of a minority change in silence, while nodes crash and leaders change.
+/// Silently corrupts the state machines of a minority during crashes and leader changes.
 void let_states_diverge(Prng prng, WorldOptions& options) {
   write_steadily(prng, options);
   FaultOptions& faults = options.faults;

@@ -1,10 +1,10 @@
-// Focuses in which nodes need snapshots.
+// Stress profiles that force snapshot transfers.
 #include "sim/base/octaves.hpp"
 #include "sim/swarm/subjects/subjects.hpp"
 
 namespace snowflk::sim::swarm {
 
-/// Nodes are away until the log has lost what they lack, and crash again while they get a snapshot.
+/// Nodes stay down until the entries they need are compacted, then crash during snapshot transfer.
 void leave_behind(Prng prng, WorldOptions& options) {
   FaultOptions& faults = options.faults;
   faults.process_crash_every = octaves(prng, seconds(4), seconds(16));
@@ -15,7 +15,7 @@ void leave_behind(Prng prng, WorldOptions& options) {
   faults.relapse_power_ppm = 300'000;
   options.chaos = seconds(12);
   options.network.loss_ppm = maybe_ppm(prng, 1'000, 100'000);
-  // A snapshot is under way for a while. Some leaders give it up, and begin again.
+  // Make snapshot transfers slow enough that some are aborted and restarted.
   options.network.delay_min = options.network.delay_mean =
       octaves(prng, microseconds(200), milliseconds(8));
   faults.partition_every = octaves(prng, seconds(1), seconds(8));
@@ -33,8 +33,8 @@ void leave_behind(Prng prng, WorldOptions& options) {
   options.node.compacts = true;
 }
 
-/// Snapshots fill many files, so that crashes and changes of the leader come in the middle of them.
-/// Some hints read as blank.
+/// Snapshots span many files, so crashes and leader changes interrupt their transfer. Some hint
+/// files read as zeros.
 void install_in_pieces(Prng prng, WorldOptions& options) {
   leave_behind(prng, options);
   FaultOptions& faults = options.faults;
@@ -54,13 +54,13 @@ void install_in_pieces(Prng prng, WorldOptions& options) {
   options.node.repairs = true;
 }
 
-/// The state of a type reaches its bound, and nodes start from snapshots of it.
+/// A user-defined state machine reaches its size limit, and nodes recover from its snapshots.
 void bound_state(Prng prng, WorldOptions& options) {
   options.node.state_bytes_max = octaves(prng, 16, 1'000);
   options.node.segment_bytes = 64 << 10;
   options.node.batch_bytes_max = 16 << 10;
   options.chaos = seconds(8);
-  // Some nodes are away until they need a snapshot, and some installs are cut short.
+  // Some nodes stay down until they need a snapshot, and some transfers are interrupted.
   FaultOptions& faults = options.faults;
   faults.process_crash_every = octaves(prng, seconds(2), seconds(8));
   faults.down_mean = octaves(prng, milliseconds(200), seconds(2));

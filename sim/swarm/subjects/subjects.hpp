@@ -1,4 +1,4 @@
-// The draws and focuses that sim/swarm/table.cpp lists, and what they share.
+// Declares the generator steps and stress profiles listed in sim/swarm/table.cpp.
 #pragma once
 
 #include "sim/swarm/subjects/draft.hpp"
@@ -135,16 +135,16 @@ void draw_early_focus(Draft& draft);
 void draw_server_focus(Draft& draft);
 void draw_from_ranges(Draft& draft);
 void draw_trials(Draft& draft);
-/// The world without its faults: delays, disks' times, clients and the nodes' own times stay.
+/// Returns `options` without faults. Latencies, the workload and node settings are kept.
 WorldOptions calmed(WorldOptions options);
 
 // limits.cpp
 void keep_within_bounds(Draft& draft);
 void fit_state_bound(Draft& draft);
-/// The model does not know the keys in doubt of a single voter with damage (core/kv/damage.hpp). So
-/// such a world has no commands that lead to them.
+/// Disables keyspace commands if a sole voter may be corrupted. They can leave keys in an unknown
+/// state (core/kv/damage.hpp), which the reference model does not implement.
 void avoid_keys_in_doubt(WorldOptions& options);
-/// Whether the world's focus needs a leader that stays until it is stopped.
+/// Whether the world's stress profile requires that no fault deposes the leader.
 bool needs_steady_leader(const WorldOptions& options);
 bool damages_its_only_node(const WorldOptions& options);
 constexpr u32 minority_of(u32 nodes) { return (nodes - 1) / 2; }
