@@ -10,7 +10,32 @@ namespace {
 constexpr std::string_view kBySeed = "seed";
 constexpr std::string_view kByFork = "fork";
 constexpr std::string_view kByFault = "fault";
-constexpr u64 kUsualWork = 10'000;  // of a run, until a method has made some
+constexpr u64 kUsualWork = 10'000;  // prior for the cost of one run
+
+// Fixed-point scales that preserve precision in integer division.
+constexpr unsigned kYieldFractionBits = 32;
+constexpr unsigned kWeightFractionBits = 16;
+constexpr u64 kGainScale = 16;
+
+/// A method's weight is at least the best method's weight divided by this.
+constexpr u64 kMinimumShareDivisor = 8;
+/// Further divides the minimum weight for node kinds other than the main one.
+constexpr u64 kSecondaryKindDivisor = 8;
+/// A method's recent work and gain decay by one part in this many per round.
+constexpr u64 kRoundDecayDivisor = 8;
+/// The number of corpus entries that compete to be a parent.
+constexpr int kTournamentSize = 3;
+
+// A fork is fewer than this many events away from the step that found new coverage.
+constexpr u64 kFaultForkEventsMax = 15;
+constexpr u64 kPlainForkEventsMax = 255;
+/// Forks after the new coverage stay this many times closer to it than forks before it.
+constexpr u64 kForwardForkDivisor = 4;
+/// Small fork seeds keep corpus lines short.
+constexpr u32 kForkSeedCount = 1000;
+// How long a forked run's fault phase continues after the new coverage.
+constexpr u64 kFaultsAfterForkMsMin = 250;
+constexpr u64 kFaultsAfterForkMsMax = 3'999;
 
 }  // namespace
 
@@ -34,8 +59,8 @@ Breeder::Breeder(const Subject& subject, u64 seed,
   SNOWFLK_ASSERT(!methods_.empty());
 }
 
-// A method gets work in proportion to its yield, but always some. New seeds get much, or all
-// worlds would descend from a few.
+// Each method gets work in proportion to its recent yield, subject to a minimum share. Fresh seeds
+// get as much as the best method, or the corpus would descend from only a few worlds.
 std::size_t Breeder::draw_method() {
   if (system_of(subject_.user_code).tuning().prefers_new_seeds && methods_[0].name == kBySeed &&
       prng_.chance({1, 2})) {
@@ -44,26 +69,29 @@ std::size_t Breeder::draw_method() {
   std::vector<u64> weights;
   weights.reserve(methods_.size());
   for (const Method& method : methods_) {
-    weights.push_back(((method.recent_gain + 1) << 32) / (method.recent_work + kUsualWork));
+    weights.push_back(((method.recent_gain + 1) << kYieldFractionBits) /
+                      (method.recent_work + kUsualWork));
   }
   const u64 best = std::ranges::max(weights);
   u64 sum = 0;
   for (std::size_t at = 0; at < weights.size(); ++at) {
     const bool is_minor = methods_[at].nodes != methods_.front().nodes;
-    const u64 least = best / (methods_[at].name == kBySeed ? 1 : 8) / (is_minor ? 8 : 1);
+    const u64 least = best / (methods_[at].name == kBySeed ? 1 : kMinimumShareDivisor) /
+                      (is_minor ? kSecondaryKindDivisor : 1);
     const u64 work_of_run = (methods_[at].work + kUsualWork) / (methods_[at].runs + 1);
-    sum += 1 + (std::max(weights[at], least) << 16) / work_of_run;
+    sum += 1 + (std::max(weights[at], least) << kWeightFractionBits) / work_of_run;
     weights[at] = sum;
   }
   return static_cast<std::size_t>(std::ranges::upper_bound(weights, prng_.below(sum)) -
                                   weights.begin());
 }
 
-// The later a state was found, the rarer it is. Of a few such worlds, a cheap and unused one wins.
+// Tournament selection that prefers cheap, rarely used entries. Candidates are biased towards
+// recent entries, because coverage that is found late is rarer.
 const Breeder::Kept& Breeder::draw_parent(std::vector<Kept>& kept) {
   const auto cost = [](const Kept* one) { return one->price * (one->children + 1); };
   Kept* best = nullptr;
-  for (int drawn = 0; drawn < 3; ++drawn) {
+  for (int drawn = 0; drawn < kTournamentSize; ++drawn) {
     const u64 first = prng_.below(kept.size());
     Kept* const one = &kept[std::max(first, prng_.below(kept.size()))];
     if (best == nullptr || cost(one) < cost(best)) best = one;
@@ -72,19 +100,22 @@ const Breeder::Kept& Breeder::draw_parent(std::vector<Kept>& kept) {
   return *best;
 }
 
-/// The child repeats its parent up to a new state, or nearly, and its faults stop soon after that.
+/// The child replays its parent to near a point of new coverage, continues with another seed, and
+/// ends its fault phase soon after.
 void Breeder::fork(const Kept& parent, bool with_fault, Recipe& child) {
   const Moment moment =
       parent.moments.empty() ? Moment{} : parent.moments[prng_.below(parent.moments.size())];
-  const u64 distance = octaves(prng_, 1, with_fault ? 15 : 255) - 1;
+  const u64 distance =
+      octaves(prng_, 1, with_fault ? kFaultForkEventsMax : kPlainForkEventsMax) - 1;
   const bool is_after = prng_.chance({1, 2});
-  const u64 event =
-      is_after ? moment.event + distance / 4 : moment.event - std::min(moment.event, distance);
+  const u64 event = is_after ? moment.event + distance / kForwardForkDivisor
+                             : moment.event - std::min(moment.event, distance);
   std::erase_if(child.forks, [&](const scenario::ForkPoint& one) { return one.event > event; });
   if (child.forks.size() == Recipe::kPartsMax) child.forks.pop_back();
   with_fault = with_fault && !swarm::needs_steady_leader(options_of(subject_, child));
-  child.forks.push_back({event, draw_number() % 1000, with_fault ? moment.node : 0});
-  const Duration rest = milliseconds(static_cast<i64>(octaves(prng_, 250, 3'999)));
+  child.forks.push_back({event, draw_number() % kForkSeedCount, with_fault ? moment.node : 0});
+  const Duration rest =
+      milliseconds(static_cast<i64>(octaves(prng_, kFaultsAfterForkMsMin, kFaultsAfterForkMsMax)));
   child.end_ms =
       moment.ms + static_cast<u32>(subject_.scope.scaled(rest).value / milliseconds(1).value);
 }
@@ -116,12 +147,12 @@ Breeder::Plan Breeder::plan() {
   return {child, at};
 }
 
-// Flags come in groups, so one discovery may count as many states.
+// The gain is logarithmic, because one discovery often sets many correlated coverage states.
 void Breeder::learn(const Plan& plan, const Report& report, u64 states) {
   const u64 gain = static_cast<u32>(std::bit_width(states));
   if (gain != 0) {
     kept_[plan.recipe.nodes->mode].push_back(
-        {plan.recipe, report.moments, report.work * 16 / (gain * gain)});
+        {plan.recipe, report.moments, report.work * kGainScale / (gain * gain)});
   }
   if (plan.method == SIZE_MAX) return;
   Method& method = methods_[plan.method];
@@ -129,13 +160,13 @@ void Breeder::learn(const Plan& plan, const Report& report, u64 states) {
   method.work += report.work;
   method.states += states;
   method.recent_work += report.work;
-  method.recent_gain += 16 * gain * gain * gain;
+  method.recent_gain += kGainScale * gain * gain * gain;
 }
 
 void Breeder::end_round() {
   for (Method& method : methods_) {
-    method.recent_work -= method.recent_work / 8;
-    method.recent_gain -= method.recent_gain / 8;
+    method.recent_work -= method.recent_work / kRoundDecayDivisor;
+    method.recent_gain -= method.recent_gain / kRoundDecayDivisor;
   }
 }
 

@@ -1,5 +1,6 @@
-// Chooses the next worlds of a hunt. It keeps those that have reached new states, changes and forks
-// them, and shares the work among its methods by what each still finds. Only integers decide.
+// Plans the runs of a hunt, like the scheduler of a coverage-guided fuzzer. It keeps a corpus of
+// worlds that found new coverage, mutates or forks them, and divides the work among these methods
+// by their recent yield. Integer arithmetic keeps the choices identical on all machines.
 #pragma once
 
 #include <map>
@@ -11,32 +12,32 @@
 
 namespace snowflk::sim::hunt {
 
-/// The names of all methods. The first one draws a new seed.
+/// The names of all generation methods. The first one uses a fresh seed.
 std::vector<std::string_view> method_names();
 
 class Breeder {
  public:
-  /// One way to make a world, for one kind of nodes.
+  /// Statistics for one generation method on one kind of node.
   struct Method {
     std::string_view name;
     const NodeKind* nodes = nullptr;
     u64 runs = 0;
     u64 work = 0;
     u64 states = 0;
-    // Older runs count less and less in these.
+    // Exponentially decaying sums.
     u64 recent_work = 0;
     u64 recent_gain = 0;
   };
   struct Plan {
     Recipe recipe;
-    std::size_t method = SIZE_MAX;  // SIZE_MAX: it comes from a corpus
+    std::size_t method = SIZE_MAX;  // SIZE_MAX for an entry of the initial corpus
   };
 
-  /// `without`: names of methods, or "protocol" or "whole". REQUIRES: some kind of nodes is left.
+  /// `without` names methods or node kinds to disable. REQUIRES: at least one of each remains.
   Breeder(const Subject& subject, u64 seed, const std::set<std::string, std::less<>>& without);
 
   Plan plan();
-  /// The run has passed, and has reached `states` new states.
+  /// Records a passing run. `states` is its weighted count of new coverage states.
   void learn(const Plan& plan, const Report& report, u64 states);
   void end_round();
   [[nodiscard]] const std::vector<Method>& methods() const { return methods_; }
@@ -45,7 +46,7 @@ class Breeder {
   struct Kept {
     Recipe recipe;
     std::vector<Moment> moments;
-    u64 price = 0;  // its work for each unit of gain
+    u64 price = 0;  // the run's cost relative to its new coverage
     u64 children = 0;
   };
   std::size_t draw_method();

@@ -5,7 +5,7 @@
 namespace snowflk::sim::hunt {
 namespace {
 
-/// States as bits, by signal. They are numbered in the order in which they were found.
+/// One bitset of coverage states per signal, numbered in order of discovery.
 using StateSet = std::array<std::vector<u64>, kSignals.size()>;
 
 u64 count_new(const std::vector<u64>& bits, const std::vector<u64>& covered) {
@@ -29,7 +29,7 @@ struct Candidate {
   }
 };
 
-/// Always takes the best yield. Yields only fall, so most need not be computed again.
+/// Lazy greedy set cover. A candidate's yield can only decrease, so most need no recomputation.
 void cover(std::span<const Recipe> worlds, const std::vector<Candidate>& candidates,
            Distilled& made) {
   StateSet covered;
@@ -62,7 +62,7 @@ void cover(std::span<const Recipe> worlds, const std::vector<Candidate>& candida
 
 std::optional<Distilled> distil(const Executor& executor, std::span<const Recipe> worlds) {
   Distilled made;
-  std::vector<u32> numbers(kSignals.size() * Reached::kStatesPerSignal);  // from 1
+  std::vector<u32> numbers(kSignals.size() * Reached::kStatesPerSignal);  // dense ids, from 1
   std::vector<Candidate> candidates;
   const auto take = [&](std::size_t place, const Report& report) {
     Candidate& one = candidates.emplace_back();

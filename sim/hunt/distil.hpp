@@ -1,4 +1,4 @@
-// Chooses a few cheap worlds that together reach what many have reached.
+// Corpus minimization: selects a small, cheap set of worlds that preserves the most coverage.
 #pragma once
 
 #include "sim/hunt/hunt.hpp"
@@ -10,15 +10,15 @@ inline constexpr u64 kCorpusWorkMax = 7'000'000;
 inline constexpr u64 kCorpusBytesMax = 290'000;
 
 struct Distilled {
-  std::vector<Recipe> corpus;  // the worlds that fail, then the most rewarding ones
+  std::vector<Recipe> corpus;  // failing worlds first, then by coverage per cost
   u64 work = 0;
   std::vector<Violation> failures;
-  std::array<u64, kSignals.size()> states{};  // that it reaches
-  std::array<u64, kSignals.size()> of{};      // that all worlds reach
+  std::array<u64, kSignals.size()> states{};  // coverage of `corpus`, by signal
+  std::array<u64, kSignals.size()> of{};      // coverage of all input worlds, by signal
 };
 
-/// Runs each world once. Those that fail are all kept, and do not count towards the limits.
-/// Nothing: not all of them were run.
+/// Runs each world once. Failing worlds are always kept and do not count towards the limits.
+/// Returns nullopt if the runs were interrupted.
 std::optional<Distilled> distil(const Executor& executor, std::span<const Recipe> worlds);
 
 }  // namespace snowflk::sim::hunt

@@ -24,7 +24,7 @@ void add_failure(const Recipe& recipe, const Violation& violation, Tally& tally)
   tally.failures.push_back({recipe, violation, tally.runs, 1});
 }
 
-/// Returns how many new states steer the hunt.
+/// Merges a run's coverage. Returns the weighted number of new states in the enabled signals.
 u64 merge_states(const Report& report, const HuntOptions& options, Reached& reached, Tally& tally) {
   u64 steering = 0;
   for (const u32 state : report.states) {
@@ -44,7 +44,7 @@ void hunt(const Executor& executor, const HuntOptions& options, Tally& tally) {
   Breeder breeder{executor.subject, options.seed, options.without};
   Reached reached;
   for (bool more = true; more && tally.runs < options.runs_max;) {
-    // The first runs find so much that their rounds are short.
+    // Early rounds are short, because coverage grows quickly at first.
     const u64 size = std::min({16 + tally.runs, kRunsPerRound, options.runs_max - tally.runs});
     std::vector<Breeder::Plan> plans;
     std::vector<Recipe> recipes;
@@ -53,7 +53,7 @@ void hunt(const Executor& executor, const HuntOptions& options, Tally& tally) {
                                                  : breeder.plan());
       recipes.push_back(plans.back().recipe);
     }
-    Reached known = reached;  // A worker that is started again must not know more than the others.
+    Reached known = reached;  // Snapshot, so that a restarted worker sees the same coverage.
     const auto take = [&](std::size_t at, const Report& report) {
       tally.runs += 1;
       for (const auto& [name, count] : report.named) tally.named[name] += count;

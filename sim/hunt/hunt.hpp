@@ -1,7 +1,7 @@
-// A search that learns which worlds reach new states (docs/test/HUNT.md).
+// The hunt: a coverage-guided search for failing worlds (docs/test/HUNT.md).
 //
-// It goes in rounds. All runs of a round are planned first and know the same states, and their
-// results are merged in order. So the number of processes decides nothing.
+// It runs in rounds. All runs of a round are planned up front against the same coverage map, and
+// their results are merged in order, so the outcome does not depend on the number of workers.
 #pragma once
 
 #include <functional>
@@ -24,25 +24,25 @@ struct HuntOptions {
   u64 seed = 1;
   u64 runs_max = UINT64_MAX;
   bool keeps_going = false;
-  std::set<std::string, std::less<>> without{};  // as for Breeder, and names of signals
+  std::set<std::string, std::less<>> without{};  // disabled methods, node kinds and signals
   std::vector<Recipe> corpus{};                  // These run first.
 };
 
-/// The failures with one cause: the same property and rule, and a sentence that begins alike.
+/// Failures deduplicated by property, rule and message prefix.
 struct FailureGroup {
   Recipe first;
   Violation violation;
-  u64 run = 0;  // the number of the first one
+  u64 run = 0;  // the number of the first failing run
   u64 count = 0;
 };
 
 struct Tally {
   u64 runs = 0;
   u64 work = 0;
-  u64 digest = 0;  // of all runs, if the executor has digests
+  u64 digest = 0;  // combined digest of all runs, if enabled
   std::array<u64, kSignals.size()> states{};
-  StateCounts named;         // by a user's store
-  std::vector<Recipe> kept;  // the worlds that have reached a new state
+  StateCounts named;         // coverage states reported by a user's store
+  std::vector<Recipe> kept;  // the worlds that found new coverage
   std::vector<FailureGroup> failures;
   std::vector<Breeder::Method> methods;
   [[nodiscard]] u64 all_states() const { return states[0] + states[1] + states[2] + states[3]; }

@@ -1,4 +1,4 @@
-// The states that a hunt has reached. Each state is a number, and belongs to one signal.
+// The coverage map of a hunt. Each coverage state is an integer id that belongs to one signal.
 #pragma once
 
 #include <bit>
@@ -9,31 +9,31 @@
 
 namespace snowflk::sim::hunt {
 
-/// A rough picture of a node's state, as bits.
+/// A node's state is abstracted to a bitset of flags.
 inline constexpr u32 kFlagWords = 20;
 inline constexpr u32 kFlagCount = 64 * kFlagWords;
 using Flags = std::array<u64, kFlagWords>;
 
 SNOWFLK_ENUM(Signal,
-             code,     // the ways of marks; in a traced build also edges and comparisons
+             code,  // coverage point outcomes; in an instrumented build also edges and comparisons
              cluster,  // how the roles, terms and logs of all nodes relate
-             inputs,   // an input, command or cue of a step, with one flag of the node
-             changes   // a flag that changes, with another flag
+             inputs,   // a step's input, command or fault trigger, paired with a state flag
+             changes   // a state flag that changed, paired with another flag
 );
 inline constexpr std::array kSignals{Signal::code, Signal::cluster, Signal::inputs,
                                      Signal::changes};
 
-/// By signal. One place in the code says more than one pair of flags.
+/// The weight of a new state, by signal. New code coverage is worth far more than a new flag pair.
 inline constexpr std::array<u64, kSignals.size()> kWorth{100, 1, 2, 1};
 
-/// The states of the first two signals are hashes. The others have a row of flags for each cause.
+/// A bitmap. `code` and `cluster` states are hashed; the other signals index it by (cause, flag).
 class Reached {
  public:
   static constexpr u32 kCauses = 4096;
   static constexpr u32 kStatesPerSignal = kCauses * kFlagCount;
   static Signal signal_of(u32 state) { return static_cast<Signal>(state / kStatesPerSignal); }
 
-  /// False: it was reached before.
+  /// Returns false if the state was already covered.
   bool insert(u32 state) {
     u64& word = words_[state / 64];
     const u64 bit = u64{1} << (state % 64);
@@ -44,7 +44,7 @@ class Reached {
   void erase(u32 state) { words_[state / 64] &= ~(u64{1} << (state % 64)); }
 
   [[nodiscard]] bool has(u32 state) const { return (words_[state / 64] >> (state % 64) & 1) != 0; }
-  /// Near numbers stay near, which the cache likes.
+  /// Maps nearby numbers to nearby bits, for cache locality.
   static u32 state_of(Signal signal, u64 number) {
     return first_of(signal) + static_cast<u32>(number % (1 << 22));
   }

@@ -29,7 +29,7 @@ void borrow(u32 number, WorldOptions& options) {
       drawn_world(number, Recipe::kImpliedGenerator, *options.system, *options.type), options);
 }
 
-/// A cluster with fewer faults gets more done.
+/// Disables about half of the faults, so that the cluster makes more progress.
 void calm(u32 number, WorldOptions& options) {
   WorldOptions quiet = swarm::calmed(options);
   quiet.clock = options.clock;
@@ -37,7 +37,7 @@ void calm(u32 number, WorldOptions& options) {
   swarm::borrow_options(number, {1, 2}, quiet, options);
 }
 
-/// Many settings of the nodes and the clients change at once, under the same faults.
+/// Randomizes many node limits and workload settings at once, keeping the faults.
 void reconfigure(u32 number, WorldOptions& options) {
   WorldOptions other = options;
   swarm::redraw_options(number, {1, 2}, other);
@@ -50,7 +50,7 @@ void add_focus(u32 number, WorldOptions& options) {
   options.system->apply_profile(number, options);
 }
 
-/// The same faults and operations come in half the time.
+/// Compresses the same number of faults and operations into half the time.
 void condense(u32 /*number*/, WorldOptions& options) {
   if (options.chaos < seconds(3)) return;
   options.chaos = options.chaos / 2;

@@ -1,5 +1,5 @@
-// A recipe names a world of a hunt: a seed and its generator version, changes of its options, and
-// forks. It is one short line in a corpus, such as "w4711 g14 r12 d0 e1500 f830.7.2".
+// A recipe reproduces one world of a hunt: a seed, a generator version, option mutations and fork
+// points. It is one line in a corpus file, such as "w4711 g14 r12 d0 e1500 f830.7.2".
 #pragma once
 
 #include <array>
@@ -23,7 +23,7 @@ struct Subject {
 
 struct Change {
   char letter = 0;
-  u32 number = 0;  // It decides all draws of the change.
+  u32 number = 0;  // the mutation's random seed
 };
 
 struct ChangeRow {
@@ -35,11 +35,11 @@ std::span<const ChangeRow> change_rows();
 
 /// A kind of nodes that the worlds of a hunt can have.
 struct NodeKind {
-  char letter;            // in a recipe
-  std::string_view name;  // in --without
+  char letter;            // the first character of a corpus line
+  std::string_view name;  // the name accepted by --without
   bool json_protocol;     // the value of "protocol" in the JSON summary
   Mode mode;
-  u32 generator;  // of new worlds
+  u32 generator;  // generator version for fresh seeds
 };
 inline constexpr NodeKind kFullNodes{'w', "whole", false, Mode::swarm, kGeneratorVersion};
 /// Later generators add only faults of the storage engine, which these nodes do not have.
@@ -47,8 +47,8 @@ inline constexpr NodeKind kLightNodes{'p', "protocol", true, Mode::protocol, 13}
 inline constexpr std::array kNodeKinds{&kFullNodes, &kLightNodes};
 
 struct Recipe {
-  static constexpr std::size_t kPartsMax = 24;  // of changes, and of forks
-  static constexpr u32 kImpliedGenerator = 13;  // of a line that names none
+  static constexpr std::size_t kPartsMax = 24;  // limit on mutations, and on fork points
+  static constexpr u32 kImpliedGenerator = 13;  // default if a corpus line has no "g"
   const NodeKind* nodes = &kFullNodes;
   u32 seed = 0;
   u32 generator = kImpliedGenerator;
@@ -59,7 +59,7 @@ struct Recipe {
 };
 
 std::string print(const Recipe& recipe);
-/// Nothing if print() cannot have written `line`.
+/// The inverse of `print()`. Returns nullopt for any other text.
 std::optional<Recipe> parse_recipe(std::string_view line);
 
 /// The kinds that can run `subject` and are not named in `without`. The first is the main one.

@@ -10,7 +10,7 @@ namespace {
 
 u64 order_of(auto one, auto other) { return one < other ? 0 : one == other ? 1 : 2; }
 
-/// How `other` stands to `own`, as a number below 54.
+/// Encodes how two nodes' terms and logs compare, and whether `other` leads, in [0, 54).
 u64 relation_of(const RaftView& own, const RaftView& other) {
   const LogIndex common = std::min(own.log->last_index(), other.log->last_index());
   const u64 logs = order_of(own.log->last_index(), other.log->last_index());
@@ -30,7 +30,7 @@ class Scout final : public scenario::Watcher {
     report_.work += work_of(*record.effects);
     if (coverage_) coverage_->observe(world, record, reached_, report_);
     if (!record.effects->events.empty()) see_cluster(world, record);
-    // New code is rarer than a new pair of flags, so only its moments count from then on.
+    // Once a run finds new code coverage, which is rarer, only such steps become fork points.
     if (known_code_ == 0 && !code_tap.found.empty()) report_.moments.clear();
     const bool is_new_code =
         std::exchange(known_code_, code_tap.found.size()) != code_tap.found.size();
@@ -42,7 +42,7 @@ class Scout final : public scenario::Watcher {
   }
 
  private:
-  /// Each event of Raft counts with each two relations that the node has to others.
+  /// Covers the step's Raft events combined with each pair of peer relations (`relation_of()`).
   void see_cluster(const World& world, const StepRecord& record) {
     const auto own = world.raft(record.node);
     u64 events = 0;
@@ -80,7 +80,7 @@ void reach_mark(const Mark& mark, bool holds) {
 
 }  // namespace
 
-// The costliest checks find the same fault in many worlds, so only some worlds get them.
+// Expensive checks run only on a sample of worlds, because the bugs that they find occur in many.
 Report scout(const Subject& subject, const Recipe& recipe, Reached& reached, bool with_digest) {
   constexpr u64 kWorkOfStart = 200;
   const WorldOptions options = options_of(subject, recipe);

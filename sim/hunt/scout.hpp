@@ -1,4 +1,4 @@
-// Runs one world of a hunt, and reports the new states that it reaches.
+// Runs one world of a hunt and reports its new coverage.
 #pragma once
 
 #include <string>
@@ -11,7 +11,7 @@
 
 namespace snowflk::sim::hunt {
 
-/// A step before the healing that has reached a new state.
+/// A step in the fault phase that found new coverage, and so a candidate fork point.
 struct Moment {
   u64 event = 0;
   u32 node = 0;
@@ -24,8 +24,8 @@ struct Report {
   u64 work = 0;  // in the unit of work_of()
   u64 digest = 0;
   std::vector<u32> states;
-  std::vector<Moment> moments;  // the last few
-  StateCounts named;            // by a user's store
+  std::vector<Moment> moments;  // the last few steps that found new coverage
+  StateCounts named;            // coverage states reported by a user's store
   scenario::Evidence evidence;
   SNOWFLK_STATE(violation, work, digest, states, moments, named, evidence);
 };
@@ -38,21 +38,21 @@ class Coverage : public Polymorphic {
                        Report& report) = 0;
 };
 
-/// `reached` is the same afterwards.
+/// Runs `recipe`. Uses `reached` as scratch space and restores it before returning.
 Report scout(const Subject& subject, const Recipe& recipe, Reached& reached, bool with_digest);
 
-/// Where the marks, and the calls of a traced build, report the places of the code.
+/// Collects code coverage from coverage points and compiler instrumentation.
 struct CodeTap {
-  Reached* reached = nullptr;  // null: no world of a hunt runs
+  Reached* reached = nullptr;  // null outside a hunt run
   std::vector<u32> found{};
-  /// A bug does not show whenever its code runs. So a place counts once in each of four classes of
-  /// worlds.
+  /// Worlds are hashed into four buckets with separate code coverage. This keeps several worlds per
+  /// code location, because executing buggy code does not always expose the bug.
   u64 class_offset = 0;
 };
 // NOLINTNEXTLINE(cppcoreguidelines-avoid-non-const-global-variables): the calls take no argument.
 inline CodeTap code_tap;
 
-// The vector may grow by traced code, which must not report meanwhile.
+// Disables collection meanwhile, because growing the vector may run instrumented code.
 [[gnu::noinline]] inline void reach_new_code(u32 state) {
   Reached* const reached = std::exchange(code_tap.reached, nullptr);
   reached->add(state, code_tap.found);
