@@ -9,7 +9,7 @@
 namespace snowflk::sim::play {
 namespace {
 
-/// The stage draws a message on its way only if it knows the arrival, so the run is this far ahead.
+/// How far the simulation runs ahead: the viewer needs a message's arrival time to animate it.
 constexpr Duration kAhead = seconds(2);
 
 std::string_view verdict_word(const std::optional<Violation>& violation) {
@@ -32,7 +32,7 @@ void write_marks(const PagedRun& run, trace::JsonWriter& json) {
   json.end_array();
 }
 
-/// The members of the page's head.
+/// Builds the JSON fields of the report header.
 std::string about_run(const PagedRun& run, const std::string& text) {
   const World& world = run.state.world;
   const Violation violation = run.state.violation.value_or(Violation{});
@@ -61,7 +61,7 @@ std::string about_run(const PagedRun& run, const std::string& text) {
   return about;
 }
 
-/// Why the run cannot be shown; empty: it can.
+/// Returns an error message if the run cannot be shown, or else an empty string.
 std::string flaw_of(const PagedRun& run, std::optional<std::size_t> action) {
   const std::optional<Violation>& violation = run.state.violation;
   if (run.page.data().events() == 0) return "nothing happens in this scenario";
@@ -74,7 +74,7 @@ std::string flaw_of(const PagedRun& run, std::optional<std::size_t> action) {
     return "a rule is broken here, so go back in time first";
   }
   if (violation->kind != ViolationKind::mistake) return {};
-  // The sentence begins with a place in a file that the user of an action has never seen.
+  // Strip the file position, which means nothing to a user who acted through the UI.
   const std::size_t place = action ? violation->sentence.find("): ") : std::string::npos;
   return violation->sentence.substr(place == std::string::npos ? 0 : place + 3);
 }

@@ -1,5 +1,5 @@
-// The back end of the playground (docs/try/PLAYGROUND.md). Its whole state is the text of a
-// scenario, which the page keeps: each call takes one, and answers with the page of another.
+// The back end of the playground (docs/try/PLAYGROUND.md). The browser holds the only state, a
+// scenario text. Each call takes that text and returns the report data for the edited scenario.
 #pragma once
 
 #include <expected>
@@ -13,18 +13,18 @@ namespace snowflk::sim::play {
 
 class Playground {
  public:
-  /// PageData::pack() of a run, with its scenario in the head; or a sentence.
+  /// A run's `PageData::pack()` output with the scenario in its header, or an error message.
   using Answer = std::expected<std::string, std::string>;
 
-  /// `raft`: what the nodes run; null: the real core.
+  /// `raft` is a user-supplied implementation, or null for the built-in node.
   explicit Playground(const AnyProtocol* raft = nullptr) : raft_(raft) {}
 
   Answer open(const std::string& text);
-  /// The run until `moment`, then `steps`, a JSON list, and then some more time.
+  /// Replays up to `moment`, executes `steps` (a JSON array), and runs a little longer.
   Answer act(const std::string& text, const Moment& moment, std::string_view steps);
-  /// The run, and then some more time.
+  /// Replays the scenario and runs it a little longer.
   Answer extend(const std::string& text);
-  /// Runs `seed` without a page. Answers with the verdict and the digest: "pass 32f5...".
+  /// Runs `seed` without building a report. Returns the verdict and digest: "pass 32f5...".
   [[nodiscard]] Answer judge(const std::string& text, u64 seed) const;
 
   [[nodiscard]] const Rerun& rerun() const { return rerun_; }
@@ -35,7 +35,7 @@ class Playground {
 
   const AnyProtocol* raft_;
   Rerun rerun_;
-  // Of the last page:
+  // Cached from the last run shown.
   std::string text_;
   std::shared_ptr<const scenario::Scenario> scenario_;
   std::vector<StepMark> marks_;

@@ -9,7 +9,7 @@ namespace {
 
 constexpr std::size_t kCopiesKept = 20;
 constexpr u64 kEventsBetweenCopies = 600;
-/// A step that lets time pass does so in parts of this length, and a copy may be made after each.
+/// A `run` step executes in slices of this length, so that checkpoints can be taken in between.
 constexpr Duration kPart = milliseconds(100);
 
 u64 events_of(const PagedRun& run) { return run.state.world.counters().events; }
@@ -24,7 +24,7 @@ void add_mark(PagedRun& run) {
                        .has_chaos = std::ranges::any_of(kFaultRows, strikes)});
 }
 
-/// How much of its next step the run has done.
+/// The virtual time already spent in the current script step.
 Duration time_into_step(const PagedRun& run) { return run.state.world.now() - run.marks.back().at; }
 
 std::vector<std::string> parts_of(const scenario::Scenario& of) {
@@ -70,7 +70,7 @@ void Rerun::forget_other_copies(const scenario::Scenario& scenario) {
   });
 }
 
-/// Most edits are near the end, so the newest copies stay. The others are spread evenly.
+/// Keeps the newest checkpoints, since most edits are near the end, and thins out the rest evenly.
 void Rerun::keep_copy(const PagedRun& run) {
   const u64 last = copies_.empty() ? 0 : events_of(*copies_.back());
   if (events_of(run) < last + kEventsBetweenCopies) return;
@@ -88,7 +88,7 @@ void Rerun::keep_copy(const PagedRun& run) {
 bool Rerun::do_next_step(PagedRun& run) {
   const scenario::Step& step = run.scenario->script[run.state.steps_done];
   keep_copy(run);
-  // With priorities, the order of events depends on where the time is cut.
+  // Under PCT scheduling, slicing the step would change the event order.
   if (!is_plain_run(step) || run.scenario->deviations.priorities) return do_step(run.state, step);
   const Duration interval = step.args<scenario::IntervalArgs>().interval;
   while (time_into_step(run) + kPart < interval && !run.state.chaos_is_over) {

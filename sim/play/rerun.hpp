@@ -1,5 +1,5 @@
-// Runs one scenario after another for their pages. A scenario that begins like the one before goes
-// on from a copy of that run, so an edit takes the time of what it has changed.
+// Incrementally re-runs an edited scenario. It resumes from the last checkpoint within the
+// unchanged prefix of the script, so only the rest has to be simulated.
 #pragma once
 
 #include <memory>
@@ -15,7 +15,7 @@ namespace snowflk::sim::play {
 /// A longer run ends with the violation scenario::kStopped.
 inline constexpr u32 kEventsMax = 250'000;
 
-/// A run and its page, so far.
+/// A run in progress, with the report data collected so far.
 struct PagedRun {
   class Page final : public page::Columns {
    public:
@@ -24,21 +24,21 @@ struct PagedRun {
   };
 
   PagedRun(std::shared_ptr<const scenario::Scenario> of, const WorldOptions& options);
-  /// REQUIRES: `of` has the steps that `other` has done.
+  /// Copies `other` for an edited scenario. REQUIRES: the steps executed so far are unchanged.
   PagedRun(const PagedRun& other, std::shared_ptr<const scenario::Scenario> of);
 
   std::shared_ptr<const scenario::Scenario> scenario;
   Page page;
   scenario::RunState state;
-  /// One more than the steps that have ended.
+  /// The initial position, and the position after each completed script step.
   std::vector<StepMark> marks;
 };
 
 class Rerun {
  public:
-  /// The whole run, with its end and its verdict.
+  /// Runs the scenario to completion, including the final checks.
   std::unique_ptr<PagedRun> run(const std::shared_ptr<const scenario::Scenario>& scenario);
-  /// How many events of the last run came from a copy.
+  /// How many events the last run skipped by resuming from a checkpoint.
   [[nodiscard]] u64 events_saved() const { return events_saved_; }
 
  private:
@@ -46,9 +46,9 @@ class Rerun {
   bool do_next_step(PagedRun& run);
   void keep_copy(const PagedRun& run);
 
-  /// Of the last scenario, as JSON: all but the script, and then each step.
+  /// The last scenario as JSON: everything except the script, then one element per step.
   std::vector<std::string> parts_;
-  std::vector<std::unique_ptr<PagedRun>> copies_;  // the oldest first
+  std::vector<std::unique_ptr<PagedRun>> copies_;  // checkpoints, oldest first
   u64 events_saved_ = 0;
 };
 

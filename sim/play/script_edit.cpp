@@ -19,7 +19,7 @@ using scenario::Verb;
 
 u64 microseconds_of(VirtualTime at) { return static_cast<u64>(at.value) / 1000; }
 
-/// A fault that waits for an effect may never come once the future has changed.
+/// Marks deferred faults as optional, because an edit may remove the event that triggers them.
 std::string text_of_step(const Scenario& of, std::size_t at) {
   const scenario::Value& value = of.file.find("script")->items[at];
   std::string text = json_of(value);
@@ -65,7 +65,7 @@ std::vector<std::string> steps_until(const Scenario& scenario, std::span<const S
   if (at == marks.size()) return steps;
   const StepMark& mark = marks[at];
   if (mark.events >= moment.event && microseconds_of(mark.at) >= moment.microseconds) return steps;
-  // The page rounds times down, so the event of this microsecond may come at its very end.
+  // The viewer rounds times down, so run to the end of this microsecond.
   VirtualTime end{static_cast<i64>(moment.microseconds + 1) * 1000};
   if (at == scenario.script.size()) {
     end = std::min(end, VirtualTime{run_options(scenario, scenario.seed).chaos.value});
@@ -90,7 +90,8 @@ std::vector<std::string> steps_with_more(const Scenario& scenario, Duration span
 std::string with_script(const Scenario& scenario, std::span<const std::string> steps) {
   constexpr auto kOfTheEnd = std::to_array<std::string_view>(
       {"$schema", "script", "heal", "expect", "verdict", "property", "crash_point"});
-  // The first step of a script would change what a swarm draws, and the default of "duration".
+  // Write out all options: adding a script would change the generated ones and the default
+  // duration.
   const scenario::Value file =
       scenario.script.empty()
           ? *scenario::parse_json(write_world(scenario, run_options(scenario, scenario.seed)))

@@ -1,4 +1,4 @@
-// Cuts the script of a run at a moment, and lets it go on otherwise.
+// Truncates a scenario's script at a point in its run, so that new steps can be appended.
 #pragma once
 
 #include <span>
@@ -9,14 +9,14 @@
 
 namespace snowflk::sim::play {
 
-/// A moment as a page names it: after `event`, and before the note at the place `notes`.
+/// A position on the viewer's timeline: after `event`, and before the annotation at index `notes`.
 struct Moment {
   u32 event = 0;
   u32 notes = 0;
   u64 microseconds = 0;
 };
 
-/// Where a run stood before a step of its script, or after the last one.
+/// The position of a run at a boundary between script steps.
 struct StepMark {
   VirtualTime at;
   u32 events = 0;
@@ -27,17 +27,17 @@ struct StepMark {
 
 /// Whether the step only lets time pass.
 bool is_plain_run(const scenario::Step& step);
-/// Whether the run ends with its script, and expects nothing there. Then it can go on.
+/// Whether the scenario can be extended: no healing or final expectation follows its script.
 bool is_open(const scenario::Scenario& scenario);
 
-/// The steps that lead to `moment`, as JSON. If that lies in the healing, they lead to its start.
+/// The script steps up to `moment`, as JSON, but not beyond the end of the fault phase.
 std::vector<std::string> steps_until(const scenario::Scenario& scenario,
                                      std::span<const StepMark> marks, const Moment& moment);
-/// All steps, and then `span` passes.
+/// All script steps as JSON, followed by running for `span`.
 std::vector<std::string> steps_with_more(const scenario::Scenario& scenario, Duration span);
 std::string run_step(Duration span);
 
-/// The text of an open scenario with the world of `scenario`, and with these steps.
+/// Returns `scenario` as text, with `steps` as its script and no healing or final expectations.
 std::string with_script(const scenario::Scenario& scenario, std::span<const std::string> steps);
 
 }  // namespace snowflk::sim::play
