@@ -1,4 +1,4 @@
-// The effects of the faults that any system can have.
+// Fault handlers that apply to every system under test.
 #pragma once
 
 #include "sim/world/fault_effect.hpp"

@@ -15,7 +15,7 @@ Duration look_interval(const World& world) {
 
 }  // namespace
 
-/// How many checks a part gets. If it is not over by then, the coup ends.
+/// The number of polls after which an incomplete phase aborts the fault.
 u32 Coup::looks_of(Part part) {
   constexpr u32 kTimeouts[] = {1, 6, 3, 5};
   return kTimeouts[part] * static_cast<u32>(kLooksPerTimeout);
@@ -73,11 +73,11 @@ std::vector<Cut> Coup::cuts() const {
     cuts.push_back({.from = side, .to = all & ~side, .both_ways = true});
     return cuts;
   }
-  // All but the friend are joined again.
+  // Reconnect all nodes except the follower whose replies are being delayed.
   cuts.push_back({.from = friendly, .to = all & ~first & ~friendly, .both_ways = true});
   cuts.push_back({.from = first, .to = friendly});
   if (part() == back) return cuts;
-  // The others hear only the first leader, and the second leader is cut off from it too.
+  // Only the old leader can reach the other nodes. The new leader is fully isolated.
   cuts.push_back({.from = all & ~first, .to = all & ~first});
   cuts.push_back({.from = set_of(world_.leader()), .to = first, .both_ways = true});
   return cuts;

@@ -1,21 +1,23 @@
-// A coup: a leader is deposed and later leads again, so that logs diverge and late messages reach a
-// node that leads again.
+// The `coup` fault, a forced leader change: a leader is deposed and later re-elected, so that logs
+// diverge and it receives stale replies from its earlier term.
 //
-// First, a minority with the leader is cut off until another node leads. Then all nodes but one of
-// that minority, the friend, are joined again. When the logs of both leaders end in the same term,
-// the second leader is cut off, and the first can lead again. Entries that the first leader had
-// replicated only to its friend are overwritten meanwhile. The friend's answers to them are held
-// until the end. Clusters of fewer than five nodes have no friend.
+// 1. Partition a minority that includes the leader, until another node is elected.
+// 2. Reconnect all but one follower of that minority. The old leader's entries that reached only
+// this follower are overwritten.
+// 3. Once both leaders' logs end in the same term, isolate the new leader so that the old one wins.
+//
+// The follower's replies to the old leader are delayed until the end. With fewer than five nodes,
+// the minority is the leader alone.
 #pragma once
 
 #include "sim/world/world.hpp"
 
 namespace snowflk::sim {
 
-/// Lives for one event; between events a coup is an OngoingFault of its world.
+/// Exists only while handling one event. Between events, its state is kept in an `OngoingFault`.
 class Coup {
  public:
-  /// Without a leader, or among fewer than three nodes, nothing begins.
+  /// Does nothing if there is no leader or there are fewer than three nodes.
   static bool begin(World& world, const Fault& fault, StepRecord& record);
   static bool next_part(World& world, const OngoingFault& ongoing, u64 place, StepRecord& record) {
     return Coup{world, ongoing, place}.advance(record);
@@ -24,10 +26,10 @@ class Coup {
  private:
   Coup(World& world, const OngoingFault& ongoing, u64 place)
       : world_(world), fault_(ongoing.fault), cut_(ongoing.cut), place_(place) {}
-  /// Checks whether the current part is over, and then begins the next one. False: no link changed.
+  /// Starts the next phase if the current one is complete. Returns true if any link changed.
   bool advance(StepRecord& record);
 
-  enum Part : u8 { waits, deposed, back, again };  // of fault_.part
+  enum Part : u8 { waits, deposed, back, again };  // stored in fault_.part
   static u32 looks_of(Part part);
   [[nodiscard]] Part part() const { return static_cast<Part>(fault_.part); }
   [[nodiscard]] bool is_over() const;
@@ -36,9 +38,9 @@ class Coup {
   void look_later();
 
   World& world_;
-  Fault fault_;  // nth: how many checks the current part has left
+  Fault fault_;  // `nth` counts the polls left in the current phase
   u64 cut_;
-  u64 place_;  // among the ongoing faults
+  u64 place_;  // index in OngoingFaults
 };
 
 }  // namespace snowflk::sim

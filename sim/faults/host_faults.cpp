@@ -25,8 +25,8 @@ bool cut_power(World& world, const Fault& /*fault*/, StepRecord& record) {
   return true;
 }
 
-// The node restarts after a few milliseconds, so messages to its last incarnation can reach the
-// next one.
+// One crash of a crash loop. The node restarts within milliseconds, so the new process can receive
+// messages meant for the old one.
 bool relapse(World& world, const Fault& fault, StepRecord& record) {
   Prng& prng = world.faults().place_stream(FaultClass::relapse);
   const Duration down = milliseconds(1) + geometric(prng, milliseconds(8));

@@ -7,14 +7,14 @@
 namespace snowflk::sim {
 namespace {
 
-/// The set of nodes at one end of a link; nobody: all nodes.
+/// The bitmask for `node`, or for all nodes if it is unset.
 u32 end_of(const World& world, NodeId node) {
   return node.nobody() ? (1U << world.size()) - 1 : set_of(node);
 }
 
 bool split_cluster(World& world, const Fault& fault, StepRecord& record) {
   const u32 all = (1U << world.size()) - 1;
-  if (fault.side == 0 || fault.side == all) return false;  // that splits nothing
+  if (fault.side == 0 || fault.side == all) return false;  // one side is empty
   record.what = ClusterSplit{.side = fault.side};
   const Cut cut{.from = fault.side, .to = all & ~fault.side, .both_ways = true};
   world.ongoing().add_cuts(fault, {&cut, 1}, world.links(), world.present());
@@ -64,8 +64,7 @@ void end_shape(World& /*world*/, const Fault& fault, StepRecord& record) {
   record.what = ClusterShaped{.shape = fault.shape, .node = fault.node, .over = true};
 }
 
-// Resets the stream between two peers. If both draws named the same node, a client's connection is
-// reset instead.
+// Resets the connection between two random peers, or a client connection if they are the same node.
 bool reset_streams(World& world, const Fault& fault, StepRecord& record) {
   if (fault.node != fault.other) {
     if (!world.links().streams().stands(fault.node, fault.other)) return false;
