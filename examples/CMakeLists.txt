@@ -1,4 +1,4 @@
-# Programs that use the libraries: one for each source.
+# Each source file builds one example program.
 set(library_of_bare_raft snowflk::raft)
 set(library_of_notes snowflk::bitcask)
 if(SNOWFLK_SANITIZE)

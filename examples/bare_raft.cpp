@@ -1,5 +1,5 @@
-// Raft alone, with a transport and a store of its own: three servers in one process, in virtual
-// time. The leader crashes, later all servers do, and no acknowledged command may be lost.
+// Uses the Raft library with a custom transport and storage: three servers in one process, in
+// virtual time. The leader crashes, then all servers do. No acknowledged command may be lost.
 // docs/build-on/BARE_RAFT.md explains the loop.
 //
 //   build/release/bin/bare_raft
@@ -20,13 +20,13 @@ using snowflk::LogIndex;
 using snowflk::milliseconds;
 using snowflk::NodeId;
 
-/// Raft keeps the term, kind and size of an entry. The payload is ours.
+/// Raft tracks only an entry's term, kind and size. The application stores the payload.
 struct Entry {
   raft::EntryInfo info;
   std::string payload;
 };
 
-/// What a server must find again after a crash.
+/// The state that must survive a crash.
 struct Store {
   raft::HardState hard_state;
   std::vector<Entry> log;  // The entry with index i is log[i - 1].
@@ -36,10 +36,10 @@ struct Packet {
   NodeId from;
   NodeId to;
   raft::Message message;
-  std::vector<Entry> entries;  // of an AppendEntries
+  std::vector<Entry> entries;  // only for AppendEntries
 };
 
-/// All that is outside the servers: the clock, the transport, and what clients were told.
+/// The servers' environment: the clock, the network, and the commands acknowledged to clients.
 struct World {
   Instant now;
   std::deque<Packet> packets;
@@ -50,7 +50,7 @@ class Server {
  public:
   Server(NodeId self, World& world) : self_(self), world_(world) { restart(); }
 
-  /// A crash loses all but the durable store. A new Raft begins from that.
+  /// Simulates a crash: discards volatile state and restarts Raft from the durable store.
   void restart() {
     written_ = durable_;
     held_.clear();
@@ -76,7 +76,7 @@ class Server {
     carry_out();
   }
 
-  /// Only a leader takes the command. It is acknowledged when it is applied.
+  /// Does nothing unless this server is the leader. The command is acknowledged once applied.
   void propose(const std::string& command) {
     const auto size = static_cast<snowflk::u32>(command.size());
     const auto index = raft().propose(world_.now, raft::EntryKind::command, size, out_);
@@ -86,7 +86,7 @@ class Server {
     carry_out();
   }
 
-  /// This stands for fsync. Afterwards the messages that have waited for it may leave.
+  /// Simulates fsync, then sends the messages that were waiting for it.
   void sync() {
     durable_ = written_;
     for (Packet& packet : held_) world_.packets.push_back(std::move(packet));
@@ -103,7 +103,7 @@ class Server {
     return *raft_;
   }
 
-  /// Follows each call of Raft. `received`: the entries of the message that the call has handled.
+  /// Processes Raft's output after each call. `received` holds the incoming message's entries.
   void carry_out(const std::vector<Entry>& received = {}) {
     store(received);
     for (const raft::Outgoing& outgoing : out_.messages) send(outgoing);
@@ -127,7 +127,7 @@ class Server {
         packet.entries.push_back(written_.log[append->prev_log_index.value + i]);
       }
     }
-    // The one rule. It also holds for the messages that a server sends to itself.
+    // A `Gate::durable` message must wait for the sync, even if a server sends it to itself.
     const bool waits = outgoing.gate == raft::Gate::durable;
     (waits ? held_ : world_.packets).push_back(std::move(packet));
   }
@@ -159,7 +159,7 @@ class Server {
 
 class Cluster {
  public:
-  /// A millisecond passes. A packet takes that long, and a disk syncs in every tenth.
+  /// Advances time by 1 ms, which is also the network latency. Disks sync every tenth step.
   void step() {
     world_.now = world_.now + milliseconds(1);
     std::deque<Packet> arriving;
@@ -171,7 +171,7 @@ class Cluster {
     }
   }
 
-  /// Proposes a command in each step, until `count` are acknowledged. Others are then under way.
+  /// Proposes a command per step until `count` are acknowledged, leaving later ones in flight.
   bool write_until(std::size_t count) {
     const Instant end = world_.now + snowflk::seconds(10);
     while (world_.acknowledged.size() < count && world_.now < end) {
@@ -189,7 +189,7 @@ class Cluster {
     }
   }
 
-  /// Lets the servers catch up. Then counts the acknowledged commands that one of them lacks.
+  /// Lets the servers catch up, then counts the acknowledged commands missing from any of them.
   std::size_t count_lost() {
     for (int i = 0; i < 2000; ++i) step();
     std::size_t lost = 0;

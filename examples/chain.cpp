@@ -1,10 +1,10 @@
 // Chain replication as a C++ class (docs/test/ANY_STORE.md). Try `chain sim hunt`.
 //
-// A write goes from the head along all nodes, and the tail answers reads. The protocol needs a
-// perfect detector of failures. So it claims a network that is in order and on time, and in return
-// it survives the loss of all nodes but one.
+// Writes flow from the head to the tail, and the tail serves reads. The protocol needs a perfect
+// failure detector, so its fault model requires in-order, timely delivery. In return it survives
+// the loss of all nodes but one.
 //
-// With MISTAKE=no_resend, a node does not repeat its writes for a new successor.
+// With MISTAKE=no_resend, a node does not resend pending writes to a new successor.
 #include <array>
 #include <cstdlib>
 #include <iomanip>
@@ -63,7 +63,7 @@ class Chain {
     pass_on(host, unfinished_[number] = bytes);
   }
 
-  /// A timer with the id of a node fires if that node has crashed.
+  /// A timer named after a node ID is the failure detector's timeout for that node.
   void on_timer(Host& host, std::string_view name) {
     if (name == "alive") {
       for (const std::uint32_t node : chain_) host.send(node, "alive", "");
@@ -99,11 +99,11 @@ class Chain {
   }
 
   std::uint32_t id_;
-  std::set<std::uint32_t> chain_;  // the nodes that it takes to be up
+  std::set<std::uint32_t> chain_;  // nodes believed to be up
   std::map<std::string, Result> values_;
   std::uint64_t applied_ = 0;
-  std::map<std::uint64_t, std::string> unfinished_;  // by number: the tail may lack these writes
-  std::map<std::uint64_t, std::uint64_t> requests_;  // likewise, those of its own clients
+  std::map<std::uint64_t, std::string> unfinished_;  // writes the tail may lack, by write number
+  std::map<std::uint64_t, std::uint64_t> requests_;  // local client requests, by write number
 };
 
 }  // namespace

@@ -1,4 +1,4 @@
-// Locks that end by themselves: `redis-cli lock backup ann 30` holds one for 30 seconds.
+// Locks with expiring leases: `redis-cli lock backup ann 30` holds one for 30 seconds.
 #include <map>
 
 #include <snowflk/replicated.hpp>

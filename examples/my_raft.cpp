@@ -1,14 +1,14 @@
 // A plain Raft, written from Figure 2 of the paper. docs/test/YOUR_RAFT.md tests it.
 //
-// The environment variable MISTAKE switches on one classic mistake:
+// The environment variable MISTAKE enables one classic mistake:
 //   timer      A heartbeat does not reset the election timer.
-//   vote       A vote is not stored.
+//   vote       A vote is not persisted.
 //   length     A voter compares only the lengths of the logs.
-//   truncate   A follower drops its entries after prevLogIndex, also without a conflict.
+//   truncate   A follower drops its entries after prevLogIndex, even without a conflict.
 //   commit     A leader commits an entry of an earlier term by counting its replicas.
 //   old_vote   A candidate counts a vote of an earlier term.
-//   old_reply  A leader takes a reply to AppendEntries of an earlier term.
-//   match      A leader keeps matchIndex from the last term that it has led.
+//   old_reply  A leader accepts an AppendEntries reply from an earlier term.
+//   match      A leader keeps matchIndex from its previous term as leader.
 #include <algorithm>
 #include <array>
 #include <cstdlib>
@@ -44,7 +44,7 @@ static bool mistake(std::string_view name) {
 struct Message {
   Term term = 0;
   Index index = 0;    // lastLogIndex or prevLogIndex; in a reply: how far the logs may match
-  Term log_term = 0;  // of the entry at `index`
+  Term log_term = 0;  // term of the entry at `index`
   std::vector<Entry> entries{};
   Index commit = 0;
   bool ok = false;  // voteGranted or success
@@ -230,8 +230,8 @@ class MyRaft {
   Id leader_ = 0;
   Index commit_ = 0;
   std::set<Id> votes_;
-  std::vector<Index> next_;   // by id
-  std::vector<Index> match_;  // by id
+  std::vector<Index> next_;   // nextIndex, by node ID
+  std::vector<Index> match_;  // matchIndex, by node ID
 };
 
 int main(int argc, char** argv) { return snowflk::main<MyRaft>(argc, argv); }

@@ -1,4 +1,4 @@
-// Notes on disk, without a server.
+// Stores notes in the embedded storage engine, without a server.
 //
 //   build/release/bin/notes milk "two bottles"     then: build/release/bin/notes
 #include <cstdio>

@@ -1,4 +1,4 @@
-// A table of people. Its values stay on disk: there may be more of them than memory holds.
+// A replicated table of user profiles. Values stay on disk, so the data may exceed memory.
 //
 //   build/release/bin/profiles demo    then: redis-cli -p PORT put ann ann@example.org 33
 #include <snowflk/map.hpp>

@@ -1,7 +1,7 @@
-// A raffle with a mistake, which the simulator finds: `raffle sim swarm --seeds 1..20`.
+// A raffle with a determinism bug, which the simulator finds: `raffle sim swarm --seeds 1..20`.
 //
-// The winner is the first name in a hash table. Its order depends on how the table has grown, so
-// a replica whose state was made anew draws another winner.
+// The winner is the first name in a hash table. Iteration order depends on how the table grew, so a
+// replica that was restored from a snapshot picks a different winner.
 #include <stdexcept>
 #include <unordered_set>
 

@@ -18,10 +18,10 @@ class Node:
         self.id: int = start["id"]
         self.peers = [peer for peer in range(1, start["nodes"] + 1) if peer != self.id]
         self.heartbeat: int = start["heartbeat"]
-        self.now = self.random = 0  # Each input sets these two. Use no other clock or chance.
-        # The simulator judges the next six. The first three begin with what was stored.
+        self.now = self.random = 0  # Set per input. Use no other clock or randomness.
+        # The simulator checks the next six fields. The first three are loaded from storage.
         self.term: int = start["term"]
-        self.vote: int = start["vote"]  # 0: nobody
+        self.vote: int = start["vote"]  # 0 if it has not voted
         self.log: list[Entry] = [(term, command) for term, command in start["log"]]
         self.role = "follower"  # or pre_candidate, candidate, leader
         self.commit = self.leader = 0
@@ -46,7 +46,7 @@ class Node:
         return self._timeouts[self.random % len(self._timeouts)]
 
     def wake_in(self, span: int) -> None:
-        self.call("wake_at", self.now + span)  # There is one timer, and this replaces it.
+        self.call("wake_at", self.now + span)  # Resets the node's single timer.
 
     def send(self, to: int, name: str, body: object) -> None:
         self.call("send", to, name, body)
@@ -73,7 +73,7 @@ class Node:
 
 
 def serve(kind: type[Node]) -> None:
-    out, sys.stdout = sys.stdout, sys.stderr  # So print() appears in the story.
+    out, sys.stdout = sys.stdout, sys.stderr  # Redirects print() to the story (the event log).
     optional = {"survives": kind.survives} if kind.survives else {}
     print(json.dumps({"protocol": 1, "messages": kind.messages, **optional}), file=out, flush=True)
     nodes: dict[int, Node] = {}

@@ -1,5 +1,5 @@
-// A type in its second version. The first counted boxes of twelve; this one counts pieces, and a
-// cluster of the first is upgraded to it node by node (docs/build-on/VERSIONS.md).
+// Version 2 of a replicated type. Version 1 counted boxes of twelve; version 2 counts pieces. A
+// cluster moves from one to the other by a rolling upgrade (docs/build-on/VERSIONS.md).
 #include <stdexcept>
 
 #include <snowflk/replicated.hpp>
@@ -7,7 +7,7 @@
 struct Deliver {
   std::uint16_t boxes = 0;
 };
-struct Count {};  // the whole boxes
+struct Count {};  // returns the number of full boxes
 
 namespace v1 {
 struct Stock {

@@ -55,7 +55,7 @@ type server struct {
 	raw *raft.RawNode
 }
 
-// InitialState gives the members, so that the log needs no entry for them.
+// InitialState supplies the membership, so the log needs no configuration entry.
 func (s *server) InitialState() (pb.HardState, pb.ConfState, error) {
 	var members pb.ConfState
 	for id := 1; id <= s.Nodes; id++ {

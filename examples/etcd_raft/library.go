@@ -12,19 +12,19 @@ import (
 	"go.etcd.io/etcd/raft"
 )
 
-// The library draws its timeouts from a private generator that the real clock seeds. This variable
-// is that generator, so that the simulator's numbers can take its place.
+// The library draws its timeouts from a private generator seeded by the real clock. This variable
+// aliases that generator so that it can be replaced with one seeded by the simulator.
 //
 //go:linkname libraryRand go.etcd.io/etcd/raft.globalRand
 var libraryRand unsafe.Pointer
 
-// lockedRand repeats the type of that variable.
+// lockedRand mirrors the type of the library's globalRand.
 type lockedRand struct {
 	mu   sync.Mutex
 	rand *rand.Rand
 }
 
-// chance is a generator that is cheap to seed at each input.
+// chance is a random number generator that is cheap to reseed for every input.
 type chance uint64
 
 func (c *chance) Seed(seed int64) { *c = chance(seed) }
@@ -38,6 +38,6 @@ var generator = rand.New(new(chance))
 func init() {
 	runtime.GOMAXPROCS(1)
 	(*lockedRand)(libraryRand).rand = generator
-	// With os.Stderr here, the library's log appears in the story.
+	// Pass os.Stderr instead to see the library's log in the story (the run's event log).
 	raft.SetLogger(&raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)})
 }

@@ -18,17 +18,17 @@ from typing import Any
 from snowflk_store import MS, Node, Request, serve
 
 MISTAKE = os.environ.get("MISTAKE", "")
-NO_BALLOT = [0, 0]  # A ballot is [round, id of the request], so no restart repeats one.
+NO_BALLOT = [0, 0]  # A ballot is [round, request ID], so it is unique across restarts.
 
 
 @dataclass
 class Key:
-    slot: int = 1  # the first one that this node has not learned
-    last: Any = (0, None)  # the decree of the slot before it
+    slot: int = 1  # the first slot that this node has not learned
+    last: Any = (0, None)  # the decree of the previous slot
     queue: list[Request] = field(default_factory=list)
-    # These belong to the first request of the queue.
+    # Proposer state for the request at the head of the queue.
     round: int = 0
-    beaten_by: int = 0  # the highest round of a rival
+    beaten_by: int = 0  # the highest round seen from a competing proposer
     awaits: str = ""  # "promise" or "accepted"
     answers: dict[int, Any] = field(default_factory=dict)
     decree: Any = None
@@ -74,7 +74,7 @@ class Paxos(Node):
         key.round, key.awaits, key.answers = max(key.round, key.beaten_by) + 1, "promise", {}
         ballot = [key.round, key.queue[0].id]
         self.broadcast("prepare", dict(key=name, slot=key.slot, ballot=ballot))
-        self.set_timer(name, 50 * MS + self.random % (150 * MS))  # Chance ends a duel.
+        self.set_timer(name, 50 * MS + self.random % (150 * MS))  # Jitter prevents livelock.
 
     def count(self, sender: int, name: str, body: Any) -> None:
         key = self.keys[body["key"]]
@@ -136,7 +136,7 @@ class Paxos(Node):
             return
         if slot > key.slot:
             self.reached("slots are skipped")
-            if key.decree:  # It may have won a skipped slot, so the request gets no answer.
+            if key.decree:  # Outcome unknown: it may have been chosen in a skipped slot.
                 del key.queue[0]
         elif key.queue and key.queue[0].id == decree[0]:
             self.reply(decree[0], result_of(key.queue.pop(0), key.last[1]))

@@ -28,8 +28,8 @@ class Server(Node):
         # The last digit of a view is the id of its primary. A version is [view, count of writes].
         self.view, self.version, self.data = self.stored.get("state", [0, [0, 0], {}])
         self.role = "backup"
-        self.bound_until = self.now + LEASE if self.restarted else 0  # It may have promised.
-        self.answers: dict[int, Any] = {}  # by node: its vote, and later what it has confirmed
+        self.bound_until = self.now + LEASE if self.restarted else 0  # Honor a pre-crash lease.
+        self.answers: dict[int, Any] = {}  # by node: its vote, later its acknowledgment
         self.lease_until = 0
         self.waiting: list[tuple[Any, int, Any]] = []  # version, id of a request, result
         self.set_timer("election", self.id * 20 * MS)
@@ -88,7 +88,7 @@ class Server(Node):
         self.save()
         vote = dict(view=view, version=self.version, data=self.data)
         self.when_durable(self.send, sender, "elect_reply", vote)
-        if sender == self.id:  # Its view is durable first, so no restart repeats it.
+        if sender == self.id:  # Persist the view first, so that a restart cannot reuse it.
             self.when_durable(self.broadcast, "elect", {"view": view})
 
     def on_update(self, sender: int, body: Any) -> None:
@@ -130,7 +130,7 @@ class Server(Node):
         self.answers[sender] = max(confirmed, self.answers.get(sender, confirmed))
         if len(self.answers) < self.majority:
             return
-        # The lease counts from the sending. Each of two clocks may be wrong by 5 %.
+        # The lease starts at the send time. Each of the two clocks may drift by 5 %.
         end = self.of_majority(0) + LEASE * 9 // 10
         if end > self.now:
             self.lease_until = end

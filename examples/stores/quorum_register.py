@@ -23,7 +23,7 @@ class Operation:
     request: Request
     phase: str = "query"  # and then "store"
     tagged: Any = None
-    answers: dict[int, Any] = field(default_factory=dict)  # of this phase, by node
+    answers: dict[int, Any] = field(default_factory=dict)  # replies in this phase, by node
     tries: int = 0
 
 
@@ -32,7 +32,7 @@ class Register(Node):
     states = ["replicas differ", "a late value is ignored"]
 
     def on_start(self) -> None:
-        self.tagged = self.stored  # by key
+        self.tagged = self.stored  # key -> [tag, value]
         self.open: dict[int, Operation] = {}
         self.show_values()
 
@@ -61,7 +61,7 @@ class Register(Node):
             self.ask(operation)
             return
         del self.open[int(name)]
-        if operation.phase == "query":  # Later, a write may still take effect.
+        if operation.phase == "query":  # Past this phase, a write may still take effect.
             self.not_done(int(name))
 
     def on_message(self, sender: int, name: str, body: Any) -> None:

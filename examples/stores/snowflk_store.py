@@ -11,10 +11,10 @@ MS = 1000  # Times are whole microseconds.
 
 @dataclass
 class Request:
-    id: int  # No other request of the run has it, on any node.
+    id: int  # unique across all nodes within a run
     operation: str  # read, write or cas
     key: str
-    value: str = ""  # of a write or a cas
+    value: str = ""  # the new value, for a write or a cas
     expected: str = ""  # A cas writes only if the key has this value.
 
 
@@ -25,20 +25,20 @@ class Node:
     strings, and integers keep all their digits.
     """
 
-    messages: list[str] = []  # the names of all that it sends
-    operations = ["read", "write"]  # and "cas", if it has that
-    survives: dict[str, object] = {}  # where it claims less than everything
-    states: list[str] = []  # for reached()
+    messages: list[str] = []  # names of all message types
+    operations = ["read", "write"]  # add "cas" if compare-and-set is supported
+    survives: dict[str, object] = {}  # fault model: restricts the faults that are injected
+    states: list[str] = []  # coverage points, reported with reached()
 
     def __init__(self, start: dict[str, Any]) -> None:
         self.id: int = start["id"]
         self.nodes = list(range(1, start["nodes"] + 1))
         self.majority = len(self.nodes) // 2 + 1
         self.restarted: bool = start["restarted"]
-        self.stored: dict[str, Any] = start["stored"]  # what was durable at the start
-        self.now = self.random = 0  # Each input sets these two. Use no other clock or chance.
+        self.stored: dict[str, Any] = start["stored"]  # durable state at startup
+        self.now = self.random = 0  # Set per input. Use no other clock or randomness.
         self._calls: list[str] = []
-        self._waiting: list[list[Callable[[], object]]] = []  # for each write that is under way
+        self._waiting: list[list[Callable[[], object]]] = []  # callbacks per in-flight write
 
     def on_start(self) -> None: ...
     def on_request(self, request: Request) -> None: ...
@@ -117,7 +117,7 @@ class Node:
 
 
 def serve(kind: type[Node]) -> None:
-    out, sys.stdout = sys.stdout, sys.stderr  # So print() appears in the story.
+    out, sys.stdout = sys.stdout, sys.stderr  # Redirects print() to the story (the event log).
     greeting = {key: getattr(kind, key) for key in ("messages", "operations", "survives", "states")}
     print(json.dumps({"protocol": 1, "kind": "store", **greeting}), file=out, flush=True)
     nodes: dict[int, Node] = {}

@@ -1,5 +1,5 @@
 // Your Raft. The comments follow Figure 2 of the paper, and name the stage that needs each step.
-// Go gives the keys of a map in a random order, so never send in a loop over one.
+// Go randomizes map iteration order, so never send messages while ranging over a map.
 package main
 
 import (
@@ -22,46 +22,48 @@ func (r *MyRaft) step(in Input) {
 		r.WakeIn(r.ElectionTimeout())
 	case "timeout":
 		fmt.Println("the timer has fired, and nothing happens yet")
-		// To do for elections: A follower or candidate begins the next term, votes for itself,
-		// resets its timer, and sends request_vote to all. A single node wins at once.
-		// To do for elections: A leader sends append_entries to all, and wakes after a heartbeat
-		// interval.
-		// A message goes like this: r.Send(peer, "request_vote", Message{Term: r.Term})
+		// TODO (stage "elections"): A follower or candidate increments its term, votes for
+		// itself, resets its timer, and sends request_vote to all. A single node wins at
+		// once.
+		// TODO (stage "elections"): A leader sends append_entries to all, and sets its
+		// timer to the heartbeat interval.
+		// To send a message: r.Send(peer, "request_vote", Message{Term: r.Term})
 	case "message":
 		var m Message
 		must(json.Unmarshal(in.Body, &m))
 		r.onMessage(in.From, in.Name, m)
 	case "proposal":
-		// To do for replication: Append the command, and send it. A single node commits it at
-		// once.
-		// To do for crashes: After each change of the log, call r.StoreLog() with the first index
-		// that has changed.
+		// TODO (stage "replication"): Append the command, and send it. A single node
+		// commits it at once.
+		// TODO (stage "crashes"): Whenever the log changes, call r.StoreLog() with the
+		// first index that has changed.
 	}
 }
 
 func (r *MyRaft) onMessage(from int, name string, m Message) {
-	// To do for elections: If the message has a later term, take that term, forget the vote,
-	// and become a follower with an election timer.
-	// To do for crashes: After each change of the term or the vote, call r.StoreVote().
+	// TODO (stage "elections"): If the message has a higher term, adopt it, clear the vote, and
+	// become a follower with an election timer.
+	// TODO (stage "crashes"): Whenever the term or vote changes, call r.StoreVote().
 	switch name {
 	case "request_vote":
-		// To do for elections: Refuse an earlier term. Grant one vote in a term, and then reset
-		// the timer.
-		// To do for replication: Refuse a candidate whose log is behind yours.
+		// TODO (stage "elections"): Reject a stale term. Grant at most one vote per term,
+		// and reset the timer when granting it.
+		// TODO (stage "replication"): Reject a candidate whose log is less up-to-date than
+		// yours.
 	case "request_vote_reply":
-		// To do for elections: Count each voter of this term once. With a majority, lead and send
-		// heartbeats.
-		// To do for replication: A new leader sets nextIndex and matchIndex anew.
+		// TODO (stage "elections"): Count each voter of this term once. With a majority,
+		// become leader and send heartbeats.
+		// TODO (stage "replication"): A new leader reinitializes nextIndex and matchIndex.
 	case "append_entries":
-		// To do for elections: Refuse an earlier term. Otherwise follow the sender, and reset the
-		// timer.
-		// To do for replication: Refuse if you lack the entry before the new ones. Remove entries
-		// from a conflict on, append the new ones, and take the leader's commit index up to the
-		// last new entry.
+		// TODO (stage "elections"): Reject a stale term. Otherwise follow the sender, and
+		// reset the timer.
+		// TODO (stage "replication"): Reject unless prevLogIndex and prevLogTerm match your
+		// log. Truncate at the first conflicting entry, append the new ones, and adopt the
+		// leader's commit index up to the last new entry.
 	case "append_entries_reply":
-		// To do for replication: Move nextIndex and matchIndex. Commit an entry of this term that
-		// a majority has.
-		// To do for everything: A message may come late, or twice.
+		// TODO (stage "replication"): Update nextIndex and matchIndex. Commit an entry of
+		// this term once a majority stores it.
+		// TODO (stage "everything"): Messages may be delayed or duplicated.
 	}
 }
 

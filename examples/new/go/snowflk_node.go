@@ -1,4 +1,4 @@
-// This file connects a Raft to `snowflk sim --node`. You need not change it.
+// This file connects a Raft implementation to `snowflk sim --node`. You need not change it.
 package main
 
 import (
@@ -15,8 +15,8 @@ type Entry struct {
 func (e Entry) MarshalJSON() ([]byte, error)  { return json.Marshal([]any{e.Term, e.Command}) }
 func (e *Entry) UnmarshalJSON(b []byte) error { return json.Unmarshal(b, &[]any{&e.Term, &e.Command}) }
 
-// Input is one step. Its Type is start, timeout, message, proposal or written. Times are
-// microseconds. Use no clock but Now, and no chance but Random.
+// Input is one event: start, timeout, message, proposal or written. Times are in microseconds. For
+// determinism, use Now as the only clock and Random as the only source of randomness.
 type Input struct {
 	Type, Name, Command                   string
 	Step, Node, Now, Random, From, Number int
@@ -28,9 +28,9 @@ type Node struct {
 	ID, Nodes, Heartbeat int
 	ElectionMin          int `json:"election_min"`
 	ElectionMax          int `json:"election_max"`
-	// The simulator judges the next six. Term, Vote and Log begin with what was stored.
+	// The simulator checks the next six fields. Term, Vote and Log are loaded from storage.
 	Role                       string // follower, pre_candidate, candidate or leader
-	Term, Vote, Commit, Leader int    // The id 0 is nobody.
+	Term, Vote, Commit, Leader int    // ID 0 means none.
 	Log, shown                 []Entry
 	input                      Input
 	calls                      []json.RawMessage
@@ -51,7 +51,7 @@ func (n *Node) Call(call ...any) {
 	n.calls = append(n.calls, text)
 }
 
-// WakeIn replaces the one timer.
+// WakeIn resets the node's single timer.
 func (n *Node) WakeIn(span int)                    { n.Call("wake_at", n.input.Now+span) }
 func (n *Node) Send(to int, name string, body any) { n.Call("send", to, name, body) }
 func (n *Node) StoreVote()                         { n.Call("store_vote", n.Term, n.Vote) }
@@ -60,11 +60,11 @@ func (n *Node) ElectionTimeout() int {
 	return n.ElectionMin + n.input.Random%(n.ElectionMax-n.ElectionMin+1)
 }
 
-// Serve calls newRaft at each start. The function that it returns gets all inputs of that node.
+// Serve calls newRaft whenever a node starts. The returned function handles that node's inputs.
 // A fault model may follow, such as map[string]any{"reordering": false}.
 func Serve(messages []string, newRaft func(*Node) func(Input), survives ...map[string]any) {
 	in, out := json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)
-	os.Stdout = os.Stderr // So fmt.Println appears in the story.
+	os.Stdout = os.Stderr // Redirects fmt.Println to the story (the run's event log).
 	greeting := map[string]any{"protocol": 1, "messages": messages}
 	if len(survives) > 0 {
 		greeting["survives"] = survives[0]

@@ -4,7 +4,7 @@
 //	GO111MODULE=off GOPATH=/usr/share/gocode go build -o /tmp/etcd_store .
 //	snowflk sim hunt --node /tmp/etcd_store
 //
-// With READS=lease, the leader answers reads by its lease. MISTAKE plants a mistake:
+// READS=lease enables lease-based reads. MISTAKE injects a bug:
 //
 //	short_snapshot  A snapshot lacks its last entry.
 //	early_read      A read is answered before its index is applied.
@@ -30,14 +30,14 @@ const entriesPerSnapshot = 5
 
 var mistake, byLease = os.Getenv("MISTAKE"), os.Getenv("READS") == "lease"
 
-// durable is all that a node stores. The log is short, so it is written as one value.
+// durable is a node's persistent state. The log is short, so it is written as one value.
 type durable struct {
 	Hard     pb.HardState
 	Snapshot pb.Snapshot
 	Entries  []pb.Entry
 }
 
-// message has the library's bytes, and a few of their fields for the story.
+// message wraps an encoded etcd message, and copies a few fields to show in the event log.
 type message struct {
 	Term, Index, Commit, Entries uint64 `json:",omitempty"`
 	Wire                         []byte
@@ -48,12 +48,12 @@ type server struct {
 	raw       *raft.RawNode
 	storage   *raft.MemoryStorage
 	members   pb.ConfState
-	syncing   *raft.Ready // It waits for the write with the number `write`.
+	syncing   *raft.Ready // waiting for write number `write` to become durable
 	write     int
 	installs  bool // The library panics if it campaigns before a received snapshot is applied.
 	values    map[string]any
 	applied   uint64
-	requests  map[int]Request  // of this node's clients
+	requests  map[int]Request  // pending requests of this node's clients
 	forwarded int              // counts the MsgReadIndex messages received
 	confirmed []raft.ReadState // reads that wait until their index is applied
 }
@@ -78,7 +78,7 @@ func (s *server) start() {
 	config := raft.Config{
 		ID: uint64(s.ID), ElectionTick: 6, HeartbeatTick: 2, Storage: s.storage, Applied: s.applied,
 		MaxSizePerMsg: 256, MaxInflightMsgs: 16, PreVote: true, CheckQuorum: true,
-		DisableProposalForwarding: true, // The network could repeat a forwarded write.
+		DisableProposalForwarding: true, // The network could duplicate a forwarded write.
 	}
 	if byLease {
 		config.ReadOnlyOption = raft.ReadOnlyLeaseBased
@@ -105,7 +105,7 @@ func (s *server) step(in Input) {
 		must(json.Unmarshal(in.Body, &outer))
 		must(m.Unmarshal(outer.Wire))
 		if m.Type == pb.MsgReadIndex && mistake != "same_context" {
-			// The library matches heartbeat replies to reads by context, so each copy needs its own.
+			// Heartbeat replies are matched to reads by context, so make each duplicate's unique.
 			s.forwarded++
 			m.Entries[0].Data = fmt.Appendf(m.Entries[0].Data, "/%d", s.forwarded)
 		}
@@ -133,7 +133,7 @@ func (s *server) onRequest(request Request) {
 	s.requests[request.ID] = request
 }
 
-// keep adds the parts of change that are not empty to the storage in memory.
+// keep applies the non-empty parts of change to the in-memory storage.
 func (s *server) keep(change durable) {
 	if !raft.IsEmptySnap(change.Snapshot) {
 		must(s.storage.ApplySnapshot(change.Snapshot))
@@ -172,7 +172,7 @@ func (s *server) send(messages []pb.Message) {
 	}
 }
 
-// finish does what may follow once ready is durable.
+// finish does the work that has to wait until ready is durable.
 func (s *server) finish(ready raft.Ready) {
 	s.send(ready.Messages)
 	if !raft.IsEmptySnap(ready.Snapshot) {
@@ -221,7 +221,7 @@ func (s *server) apply(entry pb.Entry) {
 	s.compactIfDue()
 }
 
-// compactIfDue changes only the memory. The next write takes the snapshot to the disk.
+// compactIfDue compacts the log in memory. The next write persists the snapshot.
 func (s *server) compactIfDue() {
 	if s.applied >= checked(s.storage.Snapshot()).Metadata.Index+entriesPerSnapshot {
 		checked(s.storage.CreateSnapshot(s.applied, &s.members, checked(json.Marshal(s.values))))
@@ -262,7 +262,7 @@ func main() {
 		Operations: []string{"read", "write", "cas"},
 		States:     []string{"a leader is elected", "a snapshot is installed", "a read waits for its index"},
 	}
-	if byLease { // The lease gets perfect clocks.
+	if byLease { // Lease-based reads assume perfect clocks.
 		greeting.Survives = map[string]any{"clock_jumps": false, "drift_ppm": 0}
 	}
 	Serve(greeting, func(n *Node) func(Input) {

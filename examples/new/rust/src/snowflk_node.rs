@@ -12,12 +12,12 @@ pub struct Node {
     pub id: usize,
     pub nodes: usize,
     pub heartbeat: usize,
-    pub now: usize, // Each input sets this and the next two. Use no other clock or chance.
+    pub now: usize, // Set per input, like the next two fields. Use no other clock or randomness.
     pub random: usize,
     pub election_timeout: usize,
     pub role: &'static str, // follower, pre_candidate, candidate or leader
-    pub term: usize,        // This and the next two begin with what was stored.
-    pub vote: usize,        // 0: nobody
+    pub term: usize,        // term, vote and log are loaded from storage.
+    pub vote: usize,        // 0 if it has not voted
     pub log: Vec<Entry>,
     pub commit: usize,
     pub leader: usize,
@@ -42,7 +42,7 @@ pub trait Raft: Default {
 
 impl Node {
     pub fn wake_in(&mut self, span: usize) {
-        self.calls.push(json!(["wake_at", self.now + span])); // It replaces the one timer.
+        self.calls.push(json!(["wake_at", self.now + span])); // Resets the node's single timer.
     }
     pub fn send(&mut self, to: usize, name: &str, body: Value) {
         self.calls.push(json!(["send", to, name, body]));

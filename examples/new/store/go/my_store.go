@@ -1,4 +1,4 @@
-// Node 1 takes all writes, and sends copies to the others. That is not right yet.
+// Node 1 accepts all writes and replicates them to the others. This is not yet linearizable.
 package main
 
 import "encoding/json"
@@ -48,6 +48,6 @@ func main() {
 	Serve(Greeting{
 		Messages:   []string{"copy"},
 		Operations: []string{"read", "write"},
-		Survives:   map[string]any{"down_for_good": 0}, // No node can take the place of node 1.
+		Survives:   map[string]any{"down_for_good": 0}, // There is no failover from node 1.
 	}, func(n *Node) func(Input) { return (&store{n, map[string]any{}}).step })
 }

@@ -8,20 +8,20 @@ import (
 	"runtime/debug"
 )
 
-// Greeting says what the store has, and where it claims to survive less than everything.
+// Greeting declares the store's features. Survives restricts the faults that are injected.
 type Greeting struct {
 	Messages, Operations, States []string
 	Survives                     map[string]any
 }
 
-// Request is a read, a write or a cas. No other request of the run has its ID.
+// Request is a read, a write or a compare-and-set (cas). Its ID is unique within the run.
 type Request struct {
 	ID                              int
 	Operation, Key, Value, Expected string
 }
 
-// Input is one step. Its Type is start, request, message, timer or written. Times are
-// microseconds. Use no clock but Now, and no chance but Random.
+// Input is one event: start, request, message, timer or written. Times are in microseconds. For
+// determinism, use Now as the only clock and Random as the only source of randomness.
 type Input struct {
 	Type, Name                            string
 	Step, Node, Now, Random, From, Number int
@@ -33,7 +33,7 @@ type Input struct {
 type Node struct {
 	ID, Nodes int
 	Restarted bool
-	Stored    map[string]json.RawMessage // what was durable at the start
+	Stored    map[string]json.RawMessage // durable state at startup
 	writes    int
 	calls     []json.RawMessage
 	step      func(Input)
@@ -55,7 +55,7 @@ func (n *Node) Send(to int, name string, body any) { n.call("send", to, name, bo
 func (n *Node) SetTimer(name string, after int)    { n.call("set_timer", name, after) }
 func (n *Node) CancelTimer(name string)            { n.call("cancel_timer", name) }
 
-// Write and Remove become durable later, in order. An input "written" then has their number.
+// Write and Remove become durable later, in order. A "written" input reports the returned number.
 func (n *Node) Write(name string, value any) int { n.call("write", name, value); return n.next() }
 func (n *Node) Remove(name string) int           { n.call("remove", name); return n.next() }
 func (n *Node) next() int                        { n.writes++; return n.writes }
@@ -63,10 +63,10 @@ func (n *Node) next() int                        { n.writes++; return n.writes }
 // Reply takes a string or nil for a read, true for a write, and true or false for a cas.
 func (n *Node) Reply(request int, result any) { n.call("reply", request, result) }
 
-// NotDone says that the request will never take effect. The client turns to other; 0: to any node.
+// NotDone promises that the request will never take effect, and redirects to other (0: any node).
 func (n *Node) NotDone(request, other int) { n.call("not_done", request, other) }
 
-// Agree demands that whoever says this name, at any time, says this value.
+// Agree asserts that all nodes, at all times, report the same value for this name.
 func (n *Node) Agree(name string, value any)             { n.call("agree", name, value) }
 func (n *Node) Fail(text string)                         { n.call("fail", text) }
 func (n *Node) Reached(state string)                     { n.call("reached", state) }
@@ -84,10 +84,10 @@ func (n *Node) answer(input Input) (answer map[string]any) {
 	return map[string]any{"step": input.Step, "do": n.calls}
 }
 
-// Serve calls start at each start. The function that it returns gets all inputs of that node.
+// Serve calls start whenever a node starts. The returned function handles that node's inputs.
 func Serve(g Greeting, start func(*Node) func(Input)) {
 	in, out := json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)
-	os.Stdout = os.Stderr // So fmt.Println appears in the story.
+	os.Stdout = os.Stderr // Redirects fmt.Println to the story (the run's event log).
 	must(out.Encode(map[string]any{"protocol": 1, "kind": "store", "messages": g.Messages,
 		"operations": g.Operations, "states": g.States, "survives": g.Survives}))
 	nodes := map[int]*Node{}

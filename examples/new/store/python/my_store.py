@@ -7,7 +7,7 @@ from snowflk_store import Node, Request, serve
 
 class MyStore(Node):
     messages = ["copy"]
-    survives = {"down_for_good": 0}  # No node can take the place of node 1.
+    survives = {"down_for_good": 0}  # There is no failover from node 1.
 
     def on_start(self) -> None:
         self.values = self.stored

@@ -1,4 +1,4 @@
-//! Node 1 takes all writes, and sends copies to the others. That is not right yet.
+//! Node 1 accepts all writes and replicates them to the others. This is not yet linearizable.
 mod snowflk_store;
 
 use serde_json::{json, Value};
@@ -50,6 +50,6 @@ fn main() {
     serve::<MyStore>(json!({
         "messages": ["copy"],
         "operations": ["read", "write"],
-        "survives": {"down_for_good": 0}, // No node can take the place of node 1.
+        "survives": {"down_for_good": 0}, // There is no failover from node 1.
     }));
 }

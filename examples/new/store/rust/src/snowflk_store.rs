@@ -5,8 +5,8 @@ use std::io::BufRead;
 
 /// One node, from its start to its crash. `eprintln!` appears in the story.
 ///
-/// Each input has "now" in microseconds, and "random". Use no other clock or chance, and no HashMap.
-/// By its "type", it also has:
+/// Each input has "now" in microseconds, and "random". For determinism, use no other clock or
+/// randomness, and no HashMap. The other fields depend on its "type":
 ///
 /// - start: id, nodes, restarted, stored
 /// - request: request, with id, operation, key, value, expected
