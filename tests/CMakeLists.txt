@@ -19,21 +19,21 @@ add_library(snowflk_test_property STATIC EXCLUDE_FROM_ALL support/property.cpp)
 target_link_libraries(snowflk_test_property
   PUBLIC snowflk_core_options snowflk::dep::catch snowflk::dep::rapidcheck
   PRIVATE snowflk_warnings)
-if(SNOWFLK_SANITIZE)  # Other builds run all cases; this one looks for faults in memory.
+if(SNOWFLK_SANITIZE)  # Look only for memory errors; other builds run all cases.
   target_compile_definitions(snowflk_test_property PRIVATE SNOWFLK_PART_OF_CASES=4)
 endif()
 
-# Raft values, wires and disks moved by hand (tests/support/raft_cluster.hpp). It links only Raft,
-# so every test that uses it also shows that core/raft works without storage.
+# The manually scheduled Raft cluster (tests/support/raft_cluster.hpp). It links only Raft, so every
+# test that uses it also shows that core/raft works without storage.
 add_library(snowflk_test_raft STATIC EXCLUDE_FROM_ALL
   support/raft_cluster.cpp support/raft_walk.cpp support/figure3.cpp)
 target_link_libraries(snowflk_test_raft PUBLIC snowflk_raft PRIVATE snowflk_warnings)
 target_compile_options(snowflk_test_raft PRIVATE $<$<CONFIG:Release>:-O1>)
 
-# snowflk_test(NAME name [WAITS] [LONG part] COMMAND word...): an entry of ctest.
+# snowflk_test(NAME name [WAITS] [LONG part] COMMAND word...): registers a ctest test.
 #
-# WAITS: it runs real nodes, and mostly waits for them. Such tests start first and run one at a time,
-# beside the others. Those get a lower priority, so that the nodes keep their timeouts.
+# WAITS: the test runs real nodes and is mostly idle. Such tests start first and run one at a time,
+# alongside the others, which get a lower priority so that the nodes do not time out.
 # LONG: only `tools/test --long` runs it. It has the label long-<part>, which is a step of .ci/run.
 function(snowflk_test)
   cmake_parse_arguments(PARSE_ARGV 0 arg WAITS "NAME;LONG" COMMAND)
@@ -126,7 +126,7 @@ foreach(module bitcask node)
   snowflk_tests(core/${module} LINK snowflk_image snowflk_test_property)
 endforeach()
 snowflk_tests(core/raft LINK snowflk_test_raft snowflk_test_property)
-# With sanitizers, the entry swarm runs the same code, and these counts are the same in every build.
+# Skip these with sanitizers: the swarm test covers the code, and the counts are build-independent.
 if(SNOWFLK_SANITIZE)
   set(repeated EXCLUDE check/floors_test.cpp world/plan/fault_rates_test.cpp)
 endif()
@@ -136,9 +136,9 @@ snowflk_tests(testing LINK snowflk_program snowflk_test_property)
 snowflk_tests(paper LINK snowflk_raft snowflk_test_raft)
 snowflk_tests(properties LINK snowflk_program snowflk_test_property TIMEOUT 900)
 snowflk_tests(real LINK snowflk_real)
-# A sanitizer places and fills memory in the same way every time, which hides the planted faults.
-# The others start the command hundreds of times, which takes minutes with sanitizers. Shorter tests
-# cover the same code.
+# Sanitizers lay out and fill memory deterministically, which hides the injected nondeterminism. The
+# other excluded tests start the CLI hundreds of times, which takes minutes with sanitizers. Shorter
+# tests cover the same code.
 if(SNOWFLK_SANITIZE)
   set(not_sanitized EXCLUDE
     base/interrupt_test.cpp campaign/campaign_ledger_test.cpp campaign/campaign_test.cpp
@@ -148,9 +148,9 @@ endif()
 snowflk_tests(tools LINK snowflk_program snowflk_tidy_rules
   snowflk_plant_rules snowflk_test_property TIMEOUT 900 ${not_sanitized})
 add_dependencies(test_tools snowflk counter my_raft)
-# These run one after another, and under the thread sanitizer as well. For faults in memory, bytes
-# that no client sends matter most. A sanitizer replaces system calls itself, and takes memory and
-# descriptors, so two tests run without one only.
+# Cluster tests run serially, also under ThreadSanitizer. For memory errors, the malformed-input
+# tests matter most. Two tests cannot run with sanitizers, which intercept system calls and use
+# extra memory and file descriptors.
 if(SNOWFLK_SANITIZE)
   set(left_out failing_calls_test.cpp soak_test.cpp)
   if(SNOWFLK_SANITIZE MATCHES "address")
@@ -190,7 +190,7 @@ snowflk_test(NAME cluster/operations WAITS
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cluster/operations.sh $<TARGET_FILE:snowflk>)
 set_tests_properties(cluster/operations PROPERTIES TIMEOUT 600)
 
-# Redis' libraries use a cluster. With sanitizers, the tests of real/redis run the same code.
+# Redis client libraries against a cluster. With sanitizers, real/redis covers the same code.
 if(NOT SNOWFLK_SANITIZE)
   snowflk_test(NAME clients/sentinel WAITS
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/clients/sentinel.sh $<TARGET_FILE:snowflk>)
@@ -202,14 +202,14 @@ if(NOT SNOWFLK_SANITIZE)
   set_tests_properties(clients/sentinel clients/everyday PROPERTIES TIMEOUT 600)
 endif()
 
-# The page that shows a run, in a browser. A sanitizer would see nothing new there.
+# Tests the HTML report in a browser. Sanitizers would add nothing.
 if(NOT SNOWFLK_SANITIZE)
   snowflk_test(NAME viewer/page WAITS
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/viewer/page.sh $<TARGET_FILE:snowflk>)
   set_tests_properties(viewer/page PROPERTIES TIMEOUT 1200 SKIP_RETURN_CODE 77)
 endif()
 
-# Each example holds in random worlds, except the one with a planted mistake.
+# Every example passes random simulations, except the one with a deliberate bug.
 set(example_seeds 1..200)
 if(SNOWFLK_SANITIZE)
   set(example_seeds 1..20)
@@ -227,7 +227,7 @@ snowflk_test(NAME examples/gallery
 snowflk_test(NAME examples/notes
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/examples/notes.sh $<TARGET_FILE:notes>)
 snowflk_test(NAME examples/bare_raft COMMAND bare_raft)
-# Projects of users, outside the tree.
+# Out-of-tree user projects.
 if(NOT SNOWFLK_SANITIZE)
   set(scripts ${CMAKE_CURRENT_SOURCE_DIR}/examples)
   snowflk_test(NAME examples/installed_parts COMMAND ${scripts}/installed_parts.sh ${PROJECT_BINARY_DIR})
@@ -246,7 +246,7 @@ endif()
 snowflk_test(NAME examples/raffle COMMAND raffle sim swarm --seeds 1..20)
 set_tests_properties(examples/raffle PROPERTIES WORKING_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}
   PASS_REGULAR_EXPRESSION "rebuilt_state does not hold: entry")
-# The compiler names a field that cannot be stored.
+# The compile error must name the field that cannot be serialized.
 snowflk_test(NAME examples/unknown_field
   COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -fsyntax-only -I ${PROJECT_SOURCE_DIR}/core/public
     ${CMAKE_CURRENT_SOURCE_DIR}/examples/unknown_field.cc)
@@ -257,7 +257,7 @@ snowflk_test(NAME examples/base_class
     ${CMAKE_CURRENT_SOURCE_DIR}/examples/base_class.cc)
 set_tests_properties(examples/base_class PROPERTIES
   PASS_REGULAR_EXPRESSION "needs a struct without base classes")
-# The simulator names a command that never returns.
+# The simulator must report a command that never returns.
 if(NOT SNOWFLK_SANITIZE)
   add_executable(endless examples/endless.cc)
   target_link_libraries(endless PRIVATE snowflk::snowflk snowflk_warnings)
@@ -271,13 +271,13 @@ if(NOT SNOWFLK_SANITIZE)
   target_link_libraries(two_types PRIVATE snowflk::snowflk snowflk_warnings)
   snowflk_test(NAME examples/two_types COMMAND two_types sim swarm --seeds 1..2 --failures none)
 endif()
-# What docs/build-on/YOUR_TYPE.md tells to type, in a folder outside the tree.
+# Runs the commands of docs/build-on/YOUR_TYPE.md outside the source tree.
 if(NOT SNOWFLK_SANITIZE)
   snowflk_test(NAME examples/your_type
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/examples/your_type.sh ${PROJECT_BINARY_DIR})
   set_tests_properties(examples/your_type PROPERTIES TIMEOUT 300)
 endif()
-# A false assertion of each test framework fails its test, in each callback.
+# A failed assertion must fail the test, for every test framework and kind of callback.
 if(NOT SNOWFLK_SANITIZE)
   add_library(assertion_callbacks OBJECT examples/assertion_callbacks.cc)
   target_link_libraries(assertion_callbacks PRIVATE
@@ -288,7 +288,7 @@ if(NOT SNOWFLK_SANITIZE)
     set_tests_properties(examples/assertions/${framework} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
   endforeach()
 endif()
-# What docs/test/YOUR_RAFT.md tells to type, and a Raft that others wrote.
+# Runs the commands of docs/test/YOUR_RAFT.md, and tests a third-party Raft.
 if(NOT SNOWFLK_SANITIZE)
   snowflk_test(NAME examples/your_raft
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/examples/your_raft.sh ${PROJECT_BINARY_DIR})
@@ -312,7 +312,7 @@ if(NOT SNOWFLK_SANITIZE)
   set_tests_properties(examples/three_nodes PROPERTIES TIMEOUT 120)
 endif()
 
-# The gates get the corpora as input; in the preset `fuzz` also what libFuzzer derives from them.
+# Runs the decoders on the fuzz corpora. The `fuzz` preset also runs libFuzzer.
 snowflk_tests(fuzz LINK snowflk_program EXCLUDE fuzz_main.cpp)
 if(SNOWFLK_FUZZ)
   file(GLOB fuzz_sources CONFIGURE_DEPENDS fuzz/*.cpp)
@@ -326,10 +326,10 @@ endif()
 snowflk_test(NAME fuzz/long LONG fuzz COMMAND ${PROJECT_SOURCE_DIR}/tools/fuzz)
 set_tests_properties(fuzz/long PROPERTIES TIMEOUT 7200 RUN_SERIAL TRUE)
 
-# Every scenario passes with every seed, random worlds pass, and equal seeds have the kept digests,
-# whatever the compiler and the options of this build.
+# Scenarios and random simulations must pass, and each seed must reproduce its golden digest,
+# whatever the compiler and build options.
 if(SNOWFLK_SANITIZE OR CMAKE_BUILD_TYPE STREQUAL "Debug")
-  set(scenario_seeds 2..2)  # The entry digests runs seed 1.
+  set(scenario_seeds 2..2)  # The digests test covers seed 1.
   set(swarm_seeds 1..50)
   set(lite_seeds 1..200)
 else()
@@ -356,8 +356,8 @@ endforeach()
 snowflk_test(NAME scenarios/current_release COMMAND /usr/bin/python3 -B
   ${CMAKE_CURRENT_SOURCE_DIR}/sim/current_release.py $<TARGET_FILE:snowflk> 1..2)
 snowflk_test(NAME swarm COMMAND snowflk sim swarm --seeds ${swarm_seeds} --jobs 2)
-# Each class of faults has hit each phase of the protocol that it can hit. The rarest pairs come
-# about once in 15,000 seeds.
+# Fault coverage: every fault class must hit every protocol phase that it can. The rarest pairs
+# occur about once in 15,000 seeds.
 snowflk_test(NAME swarm/ledger/long LONG swarm COMMAND snowflk sim swarm --seeds 1..50000
   --jobs 2 --ledger ${PROJECT_BINARY_DIR}/ledger.json)
 set_tests_properties(swarm/ledger/long PROPERTIES FAIL_REGULAR_EXPRESSION "never hit: ")
@@ -379,7 +379,7 @@ snowflk_test(NAME explore/exhaustive/long LONG searches
     --jobs 2 --save none)
 set_tests_properties(explore/exhaustive/long PROPERTIES
   PASS_REGULAR_EXPRESSION "complete=yes violations=0" TIMEOUT 900 PROCESSORS 2)
-# The strategies that try runs give no false alarm.
+# The sampling strategies must report no false positives.
 snowflk_test(NAME explore/priorities/long LONG searches
   COMMAND snowflk sim explore --priorities --budget-runs 20000 --jobs 2 --save none)
 snowflk_test(NAME explore/forks/long LONG searches
@@ -387,7 +387,7 @@ snowflk_test(NAME explore/forks/long LONG searches
 snowflk_test(NAME explore/crash_points/long LONG crashes
   COMMAND snowflk sim explore --crash-points --seed 1 --budget-runs 2000 --jobs 2 --save none)
 set_tests_properties(explore/crash_points/long PROPERTIES
-  PASS_REGULAR_EXPRESSION " violations=0")  # it may end before all points were tried
+  PASS_REGULAR_EXPRESSION " violations=0")  # may stop before trying all crash points
 set(part --newest)
 if(SNOWFLK_SANITIZE)
   set(part --quick)
@@ -398,8 +398,8 @@ set_tests_properties(digests PROPERTIES COST 500)  # It is long, so it starts ea
 snowflk_test(NAME digests/long LONG scenarios
   COMMAND ${PROJECT_SOURCE_DIR}/tools/digests --binary $<TARGET_FILE:snowflk>)
 
-# Runs that depend on uninitialised memory or on addresses must be found and named. An additional
-# draw must change nothing else. The searches must find the mutants.
+# Dependence on uninitialised memory or addresses must be detected and located. An extra random draw
+# must change nothing else. The searches must kill the mutants.
 if(NOT SNOWFLK_SANITIZE)
   include(mutants/programs.cmake)
   foreach(program snowflk stock test_core_bitcask test_core_kv test_core_machine test_core_node
@@ -410,11 +410,11 @@ if(NOT SNOWFLK_SANITIZE)
       B27 B29 B43 B50 S01)
     snowflk_planted(${name})
   endforeach()
-  # What docs/try/TUTORIAL.md tells to do, in a copy of the tree.
+  # Follows docs/try/TUTORIAL.md in a copy of the tree.
   snowflk_test(NAME examples/tutorial COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/examples/tutorial.sh
     $<TARGET_FILE:snowflk> $<TARGET_FILE:snowflk_planted_B27> $<TARGET_FILE:snowflk_plant>)
   set_tests_properties(examples/tutorial PROPERTIES TIMEOUT 300)
-  # What docs/build-on/TESTING.md and the README tell to type, in a folder outside the tree.
+  # Runs the commands of docs/build-on/TESTING.md and the README outside the source tree.
   snowflk_fault(double_vote)
   snowflk_test(NAME examples/your_tests COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/examples/your_tests.sh
     ${PROJECT_BINARY_DIR} $<TARGET_OBJECTS:snowflk_fault_double_vote>)
@@ -440,7 +440,7 @@ set_tests_properties(tools/tlc PROPERTIES TIMEOUT 900 SKIP_RETURN_CODE 77)
 
 # These read the tree, so a sanitizer would see nothing new in them.
 if(NOT SNOWFLK_SANITIZE)
-  # The tables of the manual name what the code has, and its links lead somewhere.
+  # The manual's tables must match the code, and its links must resolve.
   snowflk_test(NAME tools/manual
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tools/manual.sh $<TARGET_FILE:snowflk>)
   set_tests_properties(tools/manual PROPERTIES ENVIRONMENT TABLES=$<TARGET_FILE:snowflk_tables>)
@@ -451,7 +451,7 @@ if(NOT SNOWFLK_SANITIZE)
   # tools/setup installs each program that a test starts.
   snowflk_test(NAME tools/programs COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tools/programs.sh)
   set_tests_properties(tools/programs PROPERTIES SKIP_RETURN_CODE 77)
-  # The part of the command that tools/snowflk builds first does what the whole one does.
+  # snowflk_runner, the subset that tools/snowflk builds first, must behave like the full CLI.
   snowflk_test(NAME tools/start COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tools/start.sh
     $<TARGET_FILE:snowflk> $<TARGET_FILE:snowflk_runner>)
   # .ci/run chooses the right checks for a change, and has a step for each long test.
@@ -466,7 +466,7 @@ if(NOT SNOWFLK_SANITIZE)
   file(GLOB yardstick CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/yardstick/*.mutant)
   snowflk_test(NAME mutants/yardstick
     COMMAND $<TARGET_FILE:snowflk_plant> where ${PROJECT_SOURCE_DIR} ${yardstick})
-  # The tree keeps its own rules.
+  # Checks the source tree against the project's lint rules.
   snowflk_test(NAME tidy/tree COMMAND snowflk_tidy tree ${PROJECT_SOURCE_DIR})
   if(NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
     snowflk_test(NAME tidy/core_symbols COMMAND snowflk_tidy symbols $<TARGET_FILE:snowflk_core>)

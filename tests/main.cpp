@@ -1,4 +1,4 @@
-// Linked into every test program: a failed SNOWFLK_ASSERT prints its place.
+// Linked into every test program, so that a failed SNOWFLK_ASSERT prints its source location.
 //
 // main() is Catch2's.
 #include <cstdio>

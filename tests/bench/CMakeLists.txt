@@ -6,8 +6,7 @@ if(NOT TARGET snowflk::dep::msgpack)
 endif()
 
 file(GLOB bench_sources CONFIGURE_DEPENDS *.cpp)
-# Peers are compared with if they are installed (tools/setup bench): the simulator with libraft, the
-# storage engine with the others.
+# Optional baselines (tools/setup bench): libraft for the simulator, the others for storage.
 find_library(SNOWFLK_PEER_RAFT raft)
 if(SNOWFLK_PEER_RAFT)
   list(FILTER bench_sources EXCLUDE REGEX absent_peer)
@@ -31,7 +30,7 @@ target_compile_definitions(snowflk_bench PRIVATE
   SNOWFLK_COMMAND="$<TARGET_FILE:snowflk>")
 target_compile_options(snowflk_bench PRIVATE -Wno-mismatched-new-delete)
 
-# The client with which server.sh loads etcd.
+# The etcd load generator used by server.sh.
 find_library(SNOWFLK_PEER_NGHTTP2 nghttp2)
 if(SNOWFLK_PEER_NGHTTP2)
   add_executable(etcd_load EXCLUDE_FROM_ALL etcd_load.cc)

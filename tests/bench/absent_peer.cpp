@@ -1,5 +1,4 @@
-// Stands in for libraft_peer.cpp where libraft-dev is not installed: there is no peer to compare
-// with.
+// A stub that replaces libraft_peer.cpp if libraft-dev is not installed.
 #include "tests/bench/peer.hpp"
 
 namespace snowflk::bench {

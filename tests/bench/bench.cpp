@@ -1,4 +1,4 @@
-// Measures several bodies in turns, in CPU time of this thread.
+// Measures the thread CPU time of several functions, interleaving their runs.
 #include "tests/bench/bench.hpp"
 
 #include <ctime>
@@ -22,7 +22,7 @@ double stretch(const std::function<void()>& body, std::uint64_t calls) {
   return cpu_ns() - begin;
 }
 
-/// How many calls make up a stretch. Finding out also warms up.
+/// Calibrates the number of calls per sample. This also serves as warm-up.
 std::uint64_t calls_of(const std::function<void()>& body) {
   std::uint64_t calls = 1;
   while (stretch(body, calls) < kStretchNs) calls *= 2;

@@ -1,8 +1,7 @@
 // Measures the time of a loop. (tests/support/allocations.hpp counts allocations.)
 //
-// Each figure is printed on one line as `name=value unit` pairs, with its ratio to a peer or to a
-// limit that was measured in the same run. Nothing here passes or fails: figures are read, not
-// tested.
+// Each result is printed on one line as `name=value unit` pairs, with its ratio to a baseline
+// measured in the same run. Benchmarks have no pass or fail thresholds.
 #pragma once
 
 #include <algorithm>
@@ -20,8 +19,8 @@ void keep(const T& value) {
   asm volatile("" : : "r,m"(value) : "memory");
 }
 
-/// CPU nanoseconds of one call of each body: the median of `rounds` stretches of about 5 ms each.
-/// The bodies take turns, so that other load on the machine affects all of them alike.
+/// CPU nanoseconds per call of each function: the median of `rounds` samples of about 5 ms. Samples
+/// are interleaved, so that background load affects all functions equally.
 std::vector<double> cpu_nanoseconds_each(const std::vector<std::function<void()>>& bodies,
                                          int rounds = 15);
 
@@ -35,7 +34,7 @@ inline double median(std::vector<double> values) {
   return values[values.size() / 2];
 }
 
-/// The median of the ratios of each round, with the least and the most: "1.20 (1.11-1.32)".
+/// Formats the median, minimum and maximum of the per-round ratios: "1.20 (1.11-1.32)".
 std::string paired_ratio(std::vector<double> ours, const std::vector<double>& theirs);
 
 /// CPU seconds of this process so far.

@@ -1,17 +1,16 @@
 // Encodes and decodes messages, and compares that with MessagePack for C++ on the same content.
 //
-// Ours: one frame; a CRC32C over every byte, made and checked; the gate judges every field and
-// bound; payloads are borrowed from the frame.
+// snowflk: one frame, with a CRC32C computed and verified over every byte. The decoder validates
+// every field and bound, and payloads are borrowed from the frame.
 //
-// MessagePack `plain`, as its documentation writes it: no checksum, only types are judged, and
+// MessagePack `plain`, as its documentation writes it: no checksum, only types are checked, and
 // unpack() makes a memory zone for each message and copies payloads into it.
 //
 // MessagePack `checked`, as a careful user would write it for the same job: the same CRC32C (our
 // code) over its bytes, made and checked; payloads are borrowed; the zone is reused. It still does
-// not judge bounds, terms and sizes.
+// not validate bounds, terms and sizes.
 //
-// Beside each frame are the costs that limit a large one: copying its bytes once, and one CRC of
-// them.
+// For reference, it also prints the lower bounds for a large frame: one copy and one CRC.
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
@@ -119,7 +118,7 @@ Bytes bytes_of(const msgpack::sbuffer& buffer) {
   return std::as_bytes(std::span{buffer.data(), buffer.size()});
 }
 
-/// Prints one kind of message. `encode(out)` appends our frame; `packed` is the same content.
+/// Benchmarks one message type. `encode(out)` appends our frame; `packed` has the same content.
 template <class Packed, class Encode>
 void compare(const char* name, const Encode& encode, const Packed& packed) {
   std::vector<std::byte> frame;

@@ -29,7 +29,7 @@ class Alone {
     if (!leads()) std::abort();
   }
 
-  /// Sends a request and does all that follows from it. Returns the number of replies.
+  /// Sends a request and runs until the node is idle. Returns the number of replies.
   std::size_t ask(Bytes command) {
     replies_ = 0;
     requests_ += 1;
@@ -94,7 +94,7 @@ std::vector<std::byte> command_of(std::vector<std::string_view> words) {
 }
 
 void measure(Alone& node, const char* name, Bytes command) {
-  for (int i = 0; i < 2'000; ++i) node.ask(command);  // warm
+  for (int i = 0; i < 2'000; ++i) node.ask(command);  // warm-up
   constexpr u64 kCommands = 10'000;
   const u64 steps_before = node.steps();
   const u64 allocations_before = testing::allocations();

@@ -1,7 +1,7 @@
-// The codec of users' types (snowflk/codec.hpp) beside MessagePack for C++, and beside what the
-// key-value store does with a SET of the same size.
+// Compares the codec for user types (snowflk/codec.hpp) with MessagePack for C++, and with the
+// key-value store's encoding of a SET of the same size.
 //
-// The log of a user's type adds a header and a checksum to the codec's bytes; `entry` includes
+// The log of a user type adds a header and a checksum to the codec's bytes; `entry` includes
 // them, as the store's own path does.
 #include <cstdio>
 #include <cstdlib>
@@ -70,7 +70,7 @@ void compare(const char* name) {
       times[2] / times[0], times[3] / times[1]);
 }
 
-/// From a client's words to an entry, and from the entry to fields that can be used.
+/// Measures encoding a client's arguments into a log entry, and decoding that entry.
 void compare_entries() {
   const auto service = typed::make_service(type_of<Taker>());
   const Put put;

@@ -1,5 +1,5 @@
-// The peer: Debian's libraft (cowsql's C Raft) under its own fixture. The fixture drives it in
-// memory and in virtual time, without disks, without faults, and with only two checks.
+// The baseline: Debian's libraft (cowsql's C Raft) under its own test fixture, which runs in memory
+// and virtual time, without disks or faults, and with only two checks.
 //
 // Built only if libraft-dev is installed; otherwise absent_peer.cpp stands in. An event is one step
 // of the fixture: a message is sent, a message arrives, a disk write is done, or a tick passes. Its
@@ -34,8 +34,7 @@ int applied(raft_fsm*, const raft_buffer*, void** result) {
   return 0;
 }
 
-/// A state machine without state. It has eight bytes, so that libraft has something to send and to
-/// free.
+/// A dummy state machine. Snapshots are eight bytes, so libraft has something to send and free.
 int snapshot(raft_fsm*, raft_buffer* buffers[], unsigned* count) {
   *count = 1;
   *buffers = static_cast<raft_buffer*>(raft_malloc(sizeof(raft_buffer)));

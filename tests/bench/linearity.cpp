@@ -1,9 +1,9 @@
-// Judges a long history in two ways: with the committed log as the witness, and by the search that
-// has none.
+// Benchmarks two linearizability checks of a long history: using the committed log's order, and
+// searching for an order.
 //
-// The history is made here and correct by construction: in a drawn order, clients ask, a single
-// copy of the data applies commands, and clients get replies. One operation in a thousand never
-// gets a reply; half of those took effect.
+// The history is linearizable by construction: invocations, execution on a single copy of the data,
+// and replies are randomly interleaved. One operation in a thousand gets no reply; half of those
+// take effect.
 #include <cinttypes>
 #include <cstdio>
 #include <cstdlib>
@@ -19,8 +19,8 @@ namespace snowflk::bench {
 namespace {
 
 constexpr u64 kOperations = 1'000'000;
-constexpr double kGoalSeconds = 1;     // the goal of the design
-constexpr u64 kStepsMax = 10'000'000;  // of the search; joined keys may need more
+constexpr double kGoalSeconds = 1;     // design target
+constexpr u64 kStepsMax = 10'000'000;  // search budget; multi-key commands may need more
 constexpr u32 kClients = 10;
 constexpr u32 kKeys = 100;
 

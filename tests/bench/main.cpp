@@ -1,4 +1,4 @@
-// Prints figures, each with its ratio.
+// Runs the benchmarks, and prints each result with its ratio to a baseline.
 //
 // usage: snowflk_bench [NAME...]     all, if none is named:
 //        codec core_step described linearity peer simulator start_up storage

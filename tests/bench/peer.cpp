@@ -1,10 +1,10 @@
-// Compares the simulator with a peer of its kind, libraft's fixture: five nodes without faults,
-// idle, and with one proposal every 200 events.
+// Compares the simulator with libraft's test fixture on five fault-free nodes: idle, and with one
+// proposal every 200 events.
 //
-// The peer simulates no clients and no faults, and its disks are only a delay. A message is two
-// events to it, sent and arrived, and one to us. It checks Election Safety and Leader Append-Only,
-// and copies the leader's log at each event for that. Ours runs with all checks, once with
-// whole nodes and once with protocol nodes.
+// The fixture simulates no clients or faults, and models disks as a delay. It counts a message as
+// two events (send and receive) where we count one. It checks Election Safety and Leader
+// Append-Only, copying the leader's log at each event. Our simulator runs all checkers, once with
+// full nodes and once with Raft-only nodes.
 #include "tests/bench/peer.hpp"
 
 #include <cinttypes>
@@ -25,7 +25,7 @@ constexpr int kRounds = 5;
 
 struct Ours {
   double events_per_second = 0;
-  double entry_every = 0;  // events; zero: no entry
+  double entry_every = 0;  // events per log entry; 0 if there were no entries
 };
 
 /// `think`: the mean time that `clients` wait between requests. It sets the number of events per

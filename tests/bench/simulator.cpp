@@ -1,5 +1,5 @@
-// What the simulator costs: the design's workload, random worlds, the cost of an event as a run
-// gets longer, and copies of a world.
+// Simulator benchmarks: the reference workload, random worlds, the cost per event as a run gets
+// longer, and copying a world.
 //
 // An event is one input to one node. Whatever else happens in a world (a lost message, a thinking
 // client) costs time but does not count as an event. Times are CPU time on one core, with all
@@ -22,7 +22,7 @@ namespace {
 
 using sim::WorldOptions;
 
-// The goals of the design.
+// Design targets.
 constexpr double kEventsPerSecond = 1.5e6;
 constexpr double kTimesRealTime = 1500;
 constexpr double kForksPerSecond = 10'000;

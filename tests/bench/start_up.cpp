@@ -92,7 +92,7 @@ void bench_node() {
   auto cluster = real::LocalCluster::make(
       {.program = SNOWFLK_COMMAND, .directory = place, .nodes = 1, .extra_lines = {}});
   if (!cluster) give_up(cluster.error().text);
-  // A single founder holds its clients back, in case its cluster exists already.
+  // A single initial member delays serving clients, in case its cluster already exists.
   std::printf("  node_founding_ms=%.2f\n", node_start_ms(*cluster));
   std::vector<double> times(21);
   for (double& time : times) time = node_start_ms(*cluster);

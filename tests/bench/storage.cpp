@@ -1,5 +1,5 @@
-// Compares the storage engine with LevelDB, RocksDB and LMDB: elapsed times in one run, on one
-// disk. The stores take turns at each load, in an order that alternates.
+// Compares the storage engine with LevelDB, RocksDB and LMDB by wall time, in one run on one disk.
+// Each workload runs on all stores, in alternating order.
 #include "tests/bench/storage.hpp"
 
 #include <dlfcn.h>
@@ -27,14 +27,14 @@ namespace snowflk::bench {
 namespace {
 
 constexpr std::size_t kStoredKeys = 200'000;
-/// These fill two segments. With fewer, one load would get the snapshots and merges of all.
+/// Enough to fill two segments. With fewer, one workload would pay for all snapshots and merges.
 constexpr std::size_t kPuts = 5 * kStoredKeys;
 constexpr std::size_t kBatch = 1'000;
 constexpr std::size_t kSingles = 3'000;
 constexpr std::size_t kGets = 200'000;
 constexpr int kStorageRounds = 5;
 
-/// Our engine, that of another build if tools/bench names its module, and the peers.
+/// Our engine, another build of it if tools/bench supplies one, and the third-party stores.
 std::vector<StoreKind> compared_stores() {
   std::vector<StoreKind> kinds{kSnowflkStore};
   if (const char* const path = std::getenv("SNOWFLK_OTHER_STORE")) {
@@ -57,7 +57,7 @@ struct PutLoad {
   std::string_view what;
   std::size_t count;
   std::size_t at_once;
-  bool syncs;  // each time; otherwise once, at the end
+  bool syncs;  // sync every batch, rather than once at the end
 };
 constexpr std::array kPutLoads{PutLoad{"puts", kPuts, 1, false},
                                PutLoad{"puts in batches", kPuts, kBatch, false},
@@ -93,7 +93,7 @@ void measure_gets(Measured& it, std::span<const std::string> asked) {
   }
 }
 
-/// Puts a second, if the bytes of each batch were only written to a reserved file and synced.
+/// Upper bound on puts per second: only writes each batch to a preallocated file and syncs it.
 double bare_appends(const std::string& directory, const PutLoad& load) {
   const std::string path = directory + "/bare";
   const int file = ::open(path.c_str(), O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);

@@ -1,4 +1,4 @@
-// The stores that `tools/bench storage` compares: each in a directory of its own.
+// The stores that `tools/bench storage` compares: each in its own directory.
 #pragma once
 
 #include <cstdint>
@@ -17,9 +17,9 @@ using Pair = std::pair<std::string, std::string>;
 class Store {
  public:
   virtual ~Store() = default;
-  /// `sync`: all pairs so far are durable when it returns.
+  /// If `sync` is set, all writes so far are durable on return.
   virtual void put(std::span<const Pair> pairs, bool sync) = 0;
-  /// The size of the value.
+  /// Returns the size of the value.
   virtual std::size_t get(std::string_view key) = 0;
 };
 
@@ -30,16 +30,16 @@ struct StoreKind {
 
 extern "C" const StoreKind kSnowflkStore;
 
-/// Those that are installed.
+/// The third-party stores that are installed.
 std::vector<StoreKind> peer_stores();
 
-/// 16 bytes.
+/// Returns a 16-byte key.
 std::string key_of(std::uint64_t number);
-/// Elapsed time.
+/// Returns the wall time that `work` takes.
 double seconds_of(const std::function<void()>& work);
 
-/// Starts, memory and pauses with many keys, and how many bytes are written. Uses `place` for
-/// files.
+/// Measures startup time, memory, pauses and write amplification with many keys. Creates its files
+/// in `place`.
 void bench_storage_scale(const std::string& place);
 
 /// One workload, and the operations a second of each store. Ours is the first.

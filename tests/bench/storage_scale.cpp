@@ -1,4 +1,4 @@
-// The storage engine with many keys: starts, memory, pauses, and the bytes that it writes.
+// The storage engine with many keys: startup time, memory, pauses and write amplification.
 #include <filesystem>
 #include <fstream>
 #include <optional>
@@ -14,8 +14,8 @@
 namespace snowflk::bench {
 namespace {
 
-/// Fills a keydir twice, and takes the shorter time of each piece: the longer one may have been
-/// interrupted. Returns the seconds for all keys.
+/// Fills a keydir twice and keeps the faster time for each chunk of keys, to filter out preemption.
+/// Returns the total in seconds.
 double fill_keydir(u64 keys) {
   constexpr u64 kPiece = 16;
   std::vector<double> pieces(keys / kPiece, 1.0);
@@ -64,7 +64,7 @@ void restart_with(u64 keys, const std::string& directory) {
   std::filesystem::remove_all(directory);
 }
 
-/// By this process so far.
+/// Bytes written by this process so far.
 double bytes_written() {
   std::ifstream counts{"/proc/self/io"};
   double count = 0;

@@ -9,15 +9,15 @@ import os, resource, select, socket, subprocess, sys, tempfile, time
 import redis
 
 MIB = 1 << 20
-CLIENTS = 8  # Every second one reads.
+CLIENTS = 8  # Half of the clients read.
 MEMORY_MAX = 2 * 64 + 16 + 512  # in MiB, by "Slow clients" in docs/run/SERVER.md
 KEYS = 90_000
-MANY = [b"%d" % (at % KEYS) for at in range(160_000)]  # They nearly fill an entry.
+MANY = [b"%d" % (at % KEYS) for at in range(160_000)]  # nearly the maximum entry size
 LONG = b"1" * MIB
 FAR = 4_000_000_000
 HOST = "127.37.%d.%d" % (os.getpid() // 250 % 250, os.getpid() % 250 + 1)
 
-# The costliest word for each name of an argument. The key "big" has the longest value.
+# The most expensive value for each argument name. The key "big" has the longest value.
 WORDS = {
     "key": "big", "newkey": "other", "value": LONG, "comparison": LONG[1:] + b"2", "start": 0,
     "end": -1, "message": LONG * 8, "pattern": "*?" * 20 + "x", "cursor": 0, "bit": 0, "index": 0,
@@ -28,7 +28,7 @@ WORDS = {
 }
 FLOAT = "1." + "1" * 500 + "e-390"
 COPIES = [word for at in range(3) for word in (4, "copy", "big", at, "replace")]
-# These are costlier than what their arguments suggest. A form is a list of requests.
+# Commands that cost more than their arguments suggest. Each form is a list of requests.
 FORMS = {
     "append": [[["append", "big", ""]]],
     "setrange": [[["setrange", "big", MIB - 1, "1"]]],

@@ -1,4 +1,4 @@
-# This follows the code of docs/CLIENTS.md. It counts in its session, and prints each error.
+# Appended to the code in docs/CLIENTS.md. Increments a counter in a session and prints errors.
 import itertools, os, sys, threading
 
 first = lock(sys.argv[1] + ":lock", "one", 50)

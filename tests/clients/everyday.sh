@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Tries deadlines, transactions and scans on real nodes: beside a Redis, through two libraries, in a
-# backup, and under the faults of `snowflk demo --chaos`.
+# Tests key expiry, transactions and scans on real nodes: against Redis, through two client
+# libraries, in a backup, and under the faults of `snowflk demo --chaos`.
 #
 # usage: everyday.sh SNOWFLK [SEED [COMMANDS [SECONDS]]]
 #
-# Exit: 0 all holds, 1 something does not.
+# Exit: 0 pass, 1 fail.
 set -eu
 snowflk=$(readlink -f "${1:?usage: everyday.sh SNOWFLK [SEED [COMMANDS [SECONDS]]]}")
 seed=${2:-1} commands=${3:-6000} seconds=${4:-15}
@@ -14,7 +14,7 @@ scratch=$(mktemp -d)
 pids=()
 trap 'kill -9 "${pids[@]}" 2>/dev/null || true; wait; rm -rf "$scratch"' EXIT
 cd "$scratch"
-net=127.37.$(($$ % 250))  # This run has addresses of the loopback for itself.
+net=127.37.$(($$ % 250))  # Loopback addresses private to this run.
 
 soon() {  # soon COMMAND...
   local end=$((SECONDS + 60))

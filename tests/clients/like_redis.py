@@ -31,7 +31,7 @@ WORDS = {
     "date_ms": lambda: str(4_000_000_000_000 + draw.randrange(12) * 250),
     "pattern": lambda: "".join(draw.choices("ab*?[]^-\\", k=draw.randint(1, 5))),
 }
-# A word may be one of several, or nothing. A semicolon joins commands that follow each other.
+# "|" separates alternatives, which may be empty. ";" separates consecutive commands.
 FORMS = """
 GET key, STRLEN key, TYPE key, GETDEL key, MGET key key|, EXISTS key key|, TOUCH key key|, DBSIZE,
 DEL|UNLINK key key|, SET key value NX|XX|| GET|| KEEPTTL|||BAD, SETNX|GETSET|APPEND key value,

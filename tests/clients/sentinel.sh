@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# Runs the code of docs/CLIENTS.md while the leader is paused, cut off, killed and replaced. Each
-# library must go on, count each write once, and lose no WATCH.
+# Runs the code of docs/CLIENTS.md while the leader is paused, partitioned, killed and replaced.
+# Each client library must keep working, apply each write exactly once, and lose no WATCH.
 # Prints the longest pauses and the errors.
 #
 # usage: sentinel.sh SNOWFLK
 #
-# Exit: 0 all holds, 1 something does not.
+# Exit: 0 pass, 1 fail.
 set -eu
 snowflk=$(readlink -f "${1:?usage: sentinel.sh SNOWFLK}")
 here=$(dirname "$(readlink -f "$0")")
@@ -14,7 +14,7 @@ scratch=$(mktemp -d)
 declare -A pids
 trap 'kill -9 "${pids[@]}" 2>/dev/null || true; wait; rm -rf "$scratch"' EXIT
 cd "$scratch"
-net=127.36.$(($$ % 250))  # This run has addresses of the loopback for itself.
+net=127.36.$(($$ % 250))  # Loopback addresses private to this run.
 libraries=(redis-py ioredis node-redis)
 
 soon() {  # soon COMMAND...
@@ -40,7 +40,7 @@ code() {  # code LANGUAGE HEADING...: the blocks below these headings
 }
 has_counted() { [ "$(grep -c ^took "$1.out")" -gt "$2" ]; }  # has_counted LIBRARY COUNT
 has_aborted() { [ "$(grep -c ^aborted "$1.out")" -gt "$2" ]; }
-go_on() {  # go_on WHAT: all libraries count on
+go_on() {  # go_on WHAT: waits until every library makes progress
   local name
   for name in "${libraries[@]}"; do
     soon has_counted "$name" $(($(grep -c ^took "$name.out") + 30))
@@ -73,7 +73,7 @@ go_on start
 
 lead_again() {
   soon run member transfer 1
-  # redis-py stays with a node that serves it, so this sends it to the leader.
+  # redis-py sticks to any node that serves it. Disconnect it so that it finds the leader.
   for id in 2 3; do
     REDISCLI_AUTH=sesame redis-cli -h "$net.$id" -p 6301 --user shop client kill user shop
   done

@@ -1,4 +1,4 @@
-# For promtool. A node is well for 20 minutes, and then has every problem.
+# A promtool test. A node is healthy for 20 minutes, and then triggers every alert.
 rule_files: [../../docs/run/alerts.yml]
 tests:
   - interval: 1m

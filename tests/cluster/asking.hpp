@@ -1,4 +1,4 @@
-// Asks a real node, again and again if need be.
+// Sends commands to a real node, with retries.
 #pragma once
 
 #include "tests/cluster/support.hpp"
@@ -7,7 +7,7 @@ namespace snowflk::real::test {
 
 inline constexpr Duration kEnough = seconds(20);
 
-/// The answer of `node` to one command, as text; empty: none came.
+/// Returns the reply of `node` as text, or an empty string if there was none.
 inline std::string ask(const LocalNode& node, std::initializer_list<std::string_view> words) {
   auto client = RespClient::connect({"127.0.0.1", node.port}, seconds(1), node.access);
   if (!client) return {};

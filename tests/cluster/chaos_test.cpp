@@ -1,4 +1,4 @@
-// `snowflk demo --chaos` breaks a real cluster, and judges what its clients saw.
+// `snowflk demo --chaos` injects faults into a real cluster and checks the client history.
 #include <filesystem>
 
 #include "tests/tools/command.hpp"

@@ -14,7 +14,7 @@ namespace {
 
 const std::vector<std::string> kSmallFiles{"segment_size: 64KiB", "batch_size: 16KiB"};
 
-/// Changes a byte of `text` wherever the directory has it.
+/// Corrupts one byte of `text` wherever it occurs in the directory's files.
 void spoil(const std::string& directory, const std::string& text) {
   bool found = false;
   for (const auto& file : std::filesystem::directory_iterator{directory}) {
@@ -42,7 +42,7 @@ void restore_as_77(const testing::Scratch& scratch, TestCluster& cluster, LocalN
   cluster.start(node);
 }
 
-/// Marks the state in the directory as in doubt, and then as wrong.
+/// Checks the warnings for a directory marked with suspected, then confirmed, divergence.
 void check_warnings_of_state(const testing::Scratch& scratch, const std::string& data) {
   for (const bool differs : {false, true}) {
     auto ids = bitcask::decode_ids(as_bytes(testing::read_whole(data + "/ids.0"))).value();
@@ -97,7 +97,7 @@ TEST_CASE("a damaged value of a single node stays marked in a backup and in a cl
     store.sync();
     store.put("last", "A start writes the last batch again.");
   }
-  Bitcask{lone}.merge();  // The values leave the log.
+  Bitcask{lone}.merge();  // Moves the values out of the log segments.
   spoil(lone, "precious");
   const auto backup = testing::snowflk(scratch, "backup lone b");
   REQUIRE(backup.exit == 0);
@@ -105,7 +105,7 @@ TEST_CASE("a damaged value of a single node stays marked in a backup and in a cl
   const auto inspected = testing::snowflk(scratch, "inspect b");
   CHECK(inspected.exit == 3);
   CHECK(inspected.out.contains(R"(rule=marked-as-damaged key="victim")"));
-  // Each member would have to find the same damage.
+  // A multi-node restore is rejected: every member would have to find the same corruption.
   CHECK(testing::snowflk(scratch, "restore lone new --cluster-id 77 --members 1,2,3").exit == 3);
 
   TestCluster cluster{kSmallFiles};
@@ -119,7 +119,7 @@ TEST_CASE("a damaged value of a single node stays marked in a backup and in a cl
     CHECK(answers(node, {"GET", "victim"}, refusal));
     CHECK(answers(node, {"APPEND", "victim", "x"}, refusal));
   }
-  // The mark travels in a snapshot.
+  // Snapshots carry the marker for a corrupt value.
   LocalNode& away = cluster.follower();
   cluster.kill(away);
   const LocalNode& leader = cluster.leader();
@@ -169,7 +169,7 @@ TEST_CASE("a backup of a busy node is restored as a new cluster") {
   for (const char* ids : {"/ids.0", "/ids.1"}) std::filesystem::remove(source.data + ids);
   CHECK(
       testing::snowflk(scratch, "inspect " + source.data).err.contains("no ids.* file is intact"));
-  // Either file of a hint is enough. The newest ones may have had no copy yet.
+  // Either copy of a hint file is enough. The newest hints may not have a copy yet.
   const std::vector<std::filesystem::path> files{
       std::filesystem::directory_iterator{scratch.path("c")}, {}};
   for (const auto& file : files) {

@@ -37,7 +37,7 @@ Text name_of(int fd) {
   return name;
 }
 
-/// The errno of the rule that hits this call. `name`: null if the file is `fd`.
+/// Returns the errno of the matching rule, if any. If `name` is null, `fd` identifies the file.
 std::optional<int> fault_of(const char* call, int fd, const char* name) {
   static std::array<std::atomic<unsigned>, 16> matches;
   const Text text = rules();
@@ -94,7 +94,7 @@ SNOWFLK_REPLACE(pwrite, int fd, const void* from, size_t count, off_t offset) {
   if (fails("write", fd, nullptr, &count)) return -1;
   return ::syscall(SYS_pwrite64, fd, from, count, offset);
 }
-// Nothing seems to be in the page cache, so all reads come to pread.
+// Simulates a page cache miss, so that all reads fall back to pread.
 SNOWFLK_REPLACE(preadv2, int, const void*, int, off_t, int) {
   errno = EAGAIN;
   return -1;

@@ -16,13 +16,13 @@ namespace {
 struct Fault {
   std::string call;
   int error = 0;
-  std::string file;  // a part of its name
+  std::string file;  // substring of the file name
   unsigned every = 1;
 
   [[nodiscard]] std::string error_text() const { return std::generic_category().message(error); }
 };
 
-/// The rules for the programs that are started through it.
+/// Manages the fault injection rules for programs launched with starter().
 class FailingCalls {
  public:
   [[nodiscard]] LoneNode::Words starter() const {
@@ -180,7 +180,7 @@ TEST_CASE("a file that a node cannot read is not taken for a lost one") {
     CHECK(server.contents() == before);
   }
 
-  // The copy serves for a file that the disk cannot read.
+  // Recovery falls back to the copy of an unreadable hint file.
   calls.set({{"read", EIO, "hint-"}});
   server.start({}, calls.starter());
   REQUIRE(server.serves());
@@ -220,7 +220,7 @@ TEST_CASE("inspect, backup and restore name a failed call, and report no damage"
   check_names("restore good copy", {"fdatasync", EROFS, "copy/meta."});
 }
 
-/// While it lives, the process can open only `count` more files.
+/// While in scope, limits the process to opening `count` more files.
 class FewDescriptors {
  public:
   explicit FewDescriptors(std::size_t count) {

@@ -4,7 +4,7 @@
 #
 # usage: file_systems.sh SNOWFLK TEST_REAL ext4|xfs|btrfs|tmpfs
 #
-# Exit: 0 it works, 1 it does not, 77 that file system cannot be mounted here, which needs root.
+# Exit: 0 pass, 1 fail, 77 that file system cannot be mounted here, which needs root.
 set -u
 [ $# -ge 3 ] ||
   { echo "usage: file_systems.sh SNOWFLK TEST_REAL ext4|xfs|btrfs|tmpfs" >&2; exit 1; }

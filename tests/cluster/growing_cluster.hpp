@@ -14,7 +14,7 @@ class GrowingCluster {
   using Words = std::vector<std::string>;
   static constexpr std::size_t kNodes = 5;
 
-  /// Starts node 1. `flags`: for each node.
+  /// Starts node 1. `flags` are passed to every node.
   explicit GrowingCluster(Words flags = {}) : flags_(std::move(flags)) {
     const auto ports = free_ports(first_port(), 2 * kNodes);
     REQUIRE(ports);
@@ -49,7 +49,7 @@ class GrowingCluster {
     REQUIRE(process);
     node(id).process = std::move(*process);
   }
-  /// Starts the newcomer that is to get the number `id`, and waits until it has that.
+  /// Starts a joining node, and waits until it has been assigned `id`.
   void join(u32 id, u32 asked) {
     start(id, {"--join", at(asked)});
     REQUIRE(tells(node(id), "raft_node_id:" + std::to_string(id) + "\r\nraft_state:waiting"));
@@ -76,7 +76,7 @@ class GrowingCluster {
     return wait_until(kEnough, [&] { return run(asked, "status").exit == 0; }) ||
            ends_with_line(asked, "status", "cluster");
   }
-  /// Whether the command ends with `exit`, and says `why`.
+  /// Whether the command exits with code `exit` and prints `why`.
   bool fails(const std::string& words, int exit, const std::string& why) {
     const testing::Ran ran = run(words);
     if (ran.exit == exit && (ran.out + ran.err).contains(why)) return true;

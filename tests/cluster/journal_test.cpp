@@ -1,4 +1,4 @@
-// What a killed server did is repeated from its journal.
+// Replays a killed server's execution from its journal.
 #include <filesystem>
 #include <fstream>
 
@@ -12,7 +12,7 @@ namespace {
 using testing::Ran;
 using testing::Scratch;
 
-/// A server alone, with a small journal.
+/// A single-node server with a small journal.
 class Recorded {
  public:
   explicit Recorded(u32 id = 1) {
@@ -118,7 +118,7 @@ TEST_CASE("a full journal goes on in a new file, which begins with the state of 
     INFO(file << ": " << ran.out << ran.err);
     CHECK(ran.exit == 0);
   }
-  // Its log is longer than the journal.
+  // The node's log is now larger than the journal.
   server.start(false);
   server.set(5, 20);
   server.kill();

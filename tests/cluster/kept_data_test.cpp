@@ -133,7 +133,7 @@ TEST_CASE("disk formats 2 and 3: deadlines and the tokens of WATCH still hold") 
 
 TEST_CASE("disk formats 1 to 3: a type continues from its snapshot") {
   KeptCluster cluster{GENERATE("format1_type", "format2_type", "format3_type"), "locks"};
-  // A lock that is held answers with its owner.
+  // Locking a held lock returns its owner.
   for (int lock = 1; lock <= 30; ++lock) {
     CAPTURE(lock);
     const std::string number = std::to_string(lock);

@@ -1,4 +1,4 @@
-// A cluster of one real node, for tests of the process itself. No peer hides what it loses.
+// A real single-node cluster, for tests of the process itself. No replica can mask data loss.
 #pragma once
 
 #include <signal.h>
@@ -16,14 +16,14 @@ class LoneNode {
  public:
   using Words = std::vector<std::string>;
 
-  /// `lines`: of its configuration. It has small segments.
+  /// `lines` are added to the configuration file. The node uses small segments.
   explicit LoneNode(Words lines = {}) : cluster_(make(std::move(lines))) {}
 
   std::vector<LocalNode>& nodes() { return cluster_.nodes(); }
   LocalNode& node() { return nodes().front(); }
   [[nodiscard]] const std::string& path() const { return directory_.path(); }
 
-  /// Begins a new log. `before`: a program that starts the node, with its arguments.
+  /// Starts the node with a fresh log file. `before` is an optional wrapper command.
   void start(const Words& flags = {}, Words before = {}) {
     std::filesystem::remove(node().log);
     before.insert(before.end(), {program(), "serve", "--config", node().config});
@@ -33,7 +33,7 @@ class LoneNode {
     node().process = std::move(*process);
   }
   bool serves() { return answers(node(), {"SET", "serves", "yes"}, "OK"); }
-  /// Waits for the end of the process: "with exit code 2".
+  /// Waits for the process to exit and describes how, such as "with exit code 2".
   std::string end() {
     const auto ended = node().process->wait(20'000);
     return ended ? text_of(*ended) : "not at all";

@@ -54,7 +54,7 @@ TEST_CASE("a node that has lost its disk loses no acknowledged write, and can be
   CHECK(answers(nodes[1], {"GET", "k"}, "new"));
   CHECK(ask(nodes[2], {"INFO", "raft"}).find("raft_membership") == std::string::npos);
 
-  // It counts again, also after a restart.
+  // The node counts toward the quorum again, even after a restart.
   cluster.kill(nodes[1]);
   cluster.start(nodes[1]);
   cluster.kill(nodes[2]);
@@ -62,7 +62,7 @@ TEST_CASE("a node that has lost its disk loses no acknowledged write, and can be
 }
 
 TEST_CASE("a follower on an older copy of its directory says so, and catches up once admitted") {
-  // Only a leader that stays in office notices the older copy.
+  // The stale copy of the directory is detected only if the leader does not change.
   TestCluster cluster{{"segment_size: 1MiB", "batch_size: 256KiB", "election_timeout_min: 2s",
                        "election_timeout_max: 3s"}};
   INFO(cluster.logs());

@@ -76,7 +76,7 @@ TEST_CASE("a node that has lost the end of its log forms no majority with one th
   cluster.start(nodes[0]);
   for (const LocalNode& node : nodes) CHECK(answers(node, {"GET", "key"}, kLastValue));
   cluster.kill(
-      nodes[1]);  // Its old record must not count against the snapshot that has rebuilt it.
+      nodes[1]);  // Its stale LOG_END record must not invalidate the snapshot it was rebuilt from.
   CHECK(testing::snowflk(testing::Scratch{}, "inspect --verify " + nodes[1].data).exit == 0);
 }
 

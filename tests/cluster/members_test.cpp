@@ -1,4 +1,4 @@
-// Members of a real cluster come and go, by the commands that an operator types.
+// Membership changes in a real cluster, through the operator's commands.
 #include <chrono>
 #include <filesystem>
 #include <future>
@@ -29,7 +29,7 @@ TEST_CASE("a cluster under load grows from one to three, swaps members, and shri
 
   CHECK(cluster.ends_with_line(1, "member remove 3 5", "voters: 4; leader: 4"));
   const Ledger& ledger = load.stop();
-  // The node that it has asked is gone.
+  // The node named by --join is gone.
   for (const u32 id : {1U, 2U, 3U, 4U, 5U}) cluster.kill(id);
   cluster.start(4, {"--join", cluster.at(2)});
   std::vector<LocalNode> left;
@@ -82,7 +82,7 @@ TEST_CASE("a wrong newcomer or number is refused with the reason") {
   CHECK(cluster.fails(1, "member swap --add 2 --remove 2", 1, "both added and removed"));
   CHECK(cluster.fails(2, "status", 2, "Connection refused"));
 
-  // Newcomers that start at once get different numbers.
+  // Nodes that join concurrently get distinct IDs.
   cluster.start(2, {"--join", cluster.at(1)});
   cluster.start(3, {"--join", cluster.at(1)});
   CHECK(wait_until(
@@ -216,9 +216,9 @@ TEST_CASE("a leader that was paused beyond its lease gives no stale read") {
   REQUIRE(tells(cluster.node(1), "raft_has_lease:1"));
   Process& paused = *cluster.node(1).process;
   paused.signal(SIGSTOP);
-  paused.signal(SIGUSR1);  // It wakes up cut off, so only its clock tells it that it has no lease.
+  paused.signal(SIGUSR1);  // It resumes partitioned, so only its clock shows the lease has expired.
   REQUIRE(answers(cluster.node(2), {"SET", "k", "new"}, "OK"));
-  // The read waits in its socket when it wakes up.
+  // The read is already in the node's socket buffer when it resumes.
   auto read = std::async(std::launch::async, [&] { return reader->call({"GET", "k"}, kEnough); });
   REQUIRE(read.wait_for(std::chrono::milliseconds{100}) == std::future_status::timeout);
   paused.signal(SIGCONT);

@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
-# Three nodes that know each other by name, each in a network namespace of its own: as on machines
-# whose /etc/hosts was written by the installer of Debian or Ubuntu, where the own name leads to the
-# loopback. The name of node 1 becomes known to the others only later.
+# Three nodes that address each other by host name, each in its own network namespace. As with the
+# default /etc/hosts of Debian and Ubuntu, each host's own name resolves to loopback. The others can
+# resolve node 1's name only after a delay.
 #
 # usage: named_nodes.sh SNOWFLK [SECONDS]
 #   SNOWFLK   the command to run; as root, because namespaces are made
 #   SECONDS   how much later the name becomes known [3]
 #
-# Exit: 0 it works, 1 it does not, 77 namespaces cannot be made here.
+# Exit: 0 pass, 1 fail, 77 namespaces cannot be made here.
 set -u
 [ $# -ge 1 ] || { echo "usage: named_nodes.sh SNOWFLK [SECONDS]" >&2; exit 1; }
 snowflk=$(readlink -f "$1")
@@ -56,7 +56,7 @@ for i in 1 2 3; do
     ip -n "$name-0" link set "port$i" master switch up || exit 77
   mkdir -p "/etc/netns/$name-$i"
   printf '127.0.0.1 localhost\n127.0.1.1 n%s\n' "$i" >"/etc/netns/$name-$i/hosts"
-  echo 'nameserver 127.0.0.1' >"/etc/netns/$name-$i/resolv.conf"  # nobody answers there
+  echo 'nameserver 127.0.0.1' >"/etc/netns/$name-$i/resolv.conf"  # no DNS server listens there
   for other in 2 3; do
     [ "$other" = "$i" ] || echo "10.77.0.$other n$other" >>"/etc/netns/$name-$i/hosts"
   done

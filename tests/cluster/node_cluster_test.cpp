@@ -115,7 +115,8 @@ TEST_CASE("a submit that the log holds twice counts once") {
   const std::size_t leader = nodes.leader();
   CHECK(is_each_once(Marking{{&nodes[leader]}, kCount}.answers(), kCount));
 
-  // Without the others, the leader logs calls and steps down. In its next term it logs them again.
+  // Without a quorum, the leader appends the calls and steps down. It retries them in its next
+  // term.
   nodes[(leader + 1) % 3].stop();
   nodes[(leader + 2) % 3].stop();
   std::vector<std::future<std::int64_t>> futures;
@@ -184,7 +185,7 @@ TEST_CASE("a newcomer joins by a snapshot, is promoted, leads, and another membe
   CHECK(voters_at(founder) == std::vector<std::uint32_t>{1});
   CHECK(newcomer.submit(Mark{21}).get() == 21);
   newcomer.promote(2, kLong);
-  founder.add_member(2, kLong);  // It is done already.
+  founder.add_member(2, kLong);  // Already a member: a no-op.
   CHECK(voters_at(founder) == std::vector<std::uint32_t>{1, 2});
   founder.transfer(2, kLong);
   CHECK(soon([&] { return newcomer.status().leadership.is_self; }));
@@ -221,7 +222,7 @@ TEST_CASE("nodes in a process, a server and a client work in one cluster") {
   CHECK(Client<Counter>{{configs[1].listen_clients}, kLong}(Add{1}) == 2);
   CHECK(Client<Counter>{{configs[2].listen_clients}, kLong}(Add{1}) == 3);
 
-  // The server leads, and is killed while it has submits.
+  // Make the server process the leader, and kill it with commands in flight.
   two.transfer(3, kLong);
   std::vector<std::future<std::int64_t>> futures;
   for (int count = 0; count < 1000; ++count) futures.push_back(two.submit(Add{1}));

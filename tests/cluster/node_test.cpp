@@ -26,7 +26,7 @@ std::string refusal_of(NodeConfig config, Change change) {
   return refusal_of(config);
 }
 
-/// Keeps a callback from returning.
+/// Blocks a callback until the test releases it.
 class Gate {
  public:
   void pass() const { opened_.wait(); }
@@ -146,7 +146,7 @@ TEST_CASE("a call ends with the result or with the error of the type, and none o
         "Unavailable: the node has stopped");
   CHECK(thrown_by([&] { node.transfer(); }) == "Unavailable: the node has stopped");
 
-  // Without a snapshot, a new start tells all entries again.
+  // Without a snapshot, a restart reports all entries to the callback again.
   nodes.start(0).read(Marks{}).get();
   nodes[0].stop();
   CHECK(nodes.witnesses[0]->told().marks == done);

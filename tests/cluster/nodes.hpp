@@ -24,7 +24,7 @@ struct Refuse {
 };
 struct Counts {
   std::int64_t applied = 0;
-  std::int64_t numbers = 0;  // that differ
+  std::int64_t numbers = 0;  // how many distinct numbers were marked
 };
 
 /// Counts how often each number is marked.
@@ -44,7 +44,7 @@ struct Sheet {
 };
 using SheetNode = Node<Sheet>;
 
-/// It is so long because sanitizers on a busy machine are slow.
+/// A generous timeout, because sanitizer builds on a busy machine are slow.
 inline constexpr std::chrono::seconds kLong{120};
 
 template <class Enough>
@@ -52,7 +52,7 @@ bool soon(Enough enough) {
   return wait_until(seconds(kLong.count()), enough);
 }
 
-/// The kind and the text of what `call` throws; empty: nothing.
+/// Returns the kind and message of the exception that `call` throws, or an empty string.
 template <class Call>
 std::string thrown_by(Call call) {
   const auto named = [](std::string kind, const std::exception& error) {
@@ -74,19 +74,20 @@ std::string thrown_by(Call call) {
   return "";
 }
 
-/// The shared future outlives the handler. Else the thread sanitizer, which does not see the
-/// counter of an exception, may report the node's thread when that frees the exception.
+/// The shared future must outlive the catch block. ThreadSanitizer cannot see an exception's
+/// reference count, and may report a race if the node's thread frees the exception.
 template <class Future>
 std::string error_in(Future&& future) {
   const auto shared = future.share();
   return thrown_by([&] { shared.get(); });
 }
 
-/// What the callbacks of one node were told.
+/// The notifications that one node's callbacks received.
 struct Told {
   std::vector<Leadership> leaders;
   std::vector<std::int32_t> marks;
-  std::vector<std::uint64_t> indexes;  // of the marks, and those up to which entries were skipped
+  // log indexes of Mark commands and of the ends of skipped ranges
+  std::vector<std::uint64_t> indexes;
   std::uint64_t skipped = 0;
   std::string failure;
 };
@@ -125,7 +126,7 @@ class Witness {
   Told told_;
 };
 
-/// The nodes of a new cluster, which do not run yet. Their places count from 0.
+/// The nodes of a new cluster, not yet started, indexed from 0.
 struct Nodes {
   explicit Nodes(std::size_t count)
       : configs(local_cluster(count, directory.path())), witnesses(count), nodes(count) {
@@ -142,7 +143,7 @@ struct Nodes {
   void start_all() {
     for (std::size_t at = 0; at < nodes.size(); ++at) start(at);
   }
-  /// The place of a node whose callback has last said that it leads.
+  /// The index of a node whose latest callback reported that it is the leader.
   std::size_t leader() {
     std::size_t at = 0;
     REQUIRE(soon([&] {

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Secures and watches three nodes as the manual says, with real clients and a real Prometheus.
+# Secures and monitors three nodes as the manual describes, with real clients and Prometheus.
 #
 # usage: operations.sh SNOWFLK
 #
-# Exit: 0 all holds, 1 something does not.
+# Exit: 0 pass, 1 fail.
 set -eu
 snowflk=$(readlink -f "${1:?usage: operations.sh SNOWFLK}")
 top=$(cd "$(dirname "$(readlink -f "$0")")/../.." && pwd)
@@ -12,8 +12,8 @@ scratch=$(mktemp -d)
 pids=()
 trap 'kill -9 "${pids[@]}" 2>/dev/null || true; wait; rm -rf "$scratch"' EXIT
 cd "$scratch"
-python=/usr/bin/python3  # Debian's redis-py is for this one.
-# This run has an address of the loopback for itself.
+python=/usr/bin/python3  # Debian installs redis-py for this interpreter.
+# A loopback address private to this run.
 host=127.35.$(($$ / 250 % 250)).$(($$ % 250 + 1))
 
 fail() { tail -n 15 ./*.log; echo "FAILED: $*"; exit 1; }
@@ -80,7 +80,7 @@ says 'kept certs/node1.crt' "$snowflk" certs certs --config 1.yml --node "4=$hos
 says 'not a host name.* exit=1' "$snowflk" certs certs --cluster-id 7 --node 5=URI:x
 says 'names node 1 of cluster 7.* exit=1' "$snowflk" certs certs --cluster-id 8 --node 1
 says 'does not name n1.* exit=1' "$snowflk" certs certs --cluster-id 7 --node 1=n1
-# The clients below check the host, which this must keep.
+# Renewal must keep the certificate's host, which the clients below verify.
 says 'made certs/node1.crt' "$snowflk" certs certs --cluster-id 7 --node 1=n1 --renew
 says 'users_file is missing' "$snowflk" config check <(grep -v users_file 4.yml)
 says 'a port of its own' "$snowflk" config check <(sed s/:9301/:6301/ 1.yml)

@@ -1,15 +1,14 @@
 #!/usr/bin/env bash
-# Upgrades three voters and a learner from one version to another while clients write and nodes
-# merge: node by node, with one step back before the last node. Whatever was acknowledged must still
-# be there with its deadline, a session must count each call once, and each voter must give files
-# back in each mix of versions. In each mix, the nodes must also agree on SCAN cursors and on their
-# states, which include keys with equal hashes.
+# A rolling upgrade of three voters and a learner under writes and merges, with one rollback before
+# the last node. Acknowledged writes must survive with their expiry times, and sessions must apply
+# each call exactly once. In every mix of versions, each voter must reclaim files, and nodes must
+# agree on SCAN cursors and on their state, which includes keys with colliding hashes.
 #
 # usage: rolling_upgrade.sh OLD NEW
 #   OLD   the earlier version's snowflk
 #   NEW   this version's, with the same or the next minor version of the wire format
 #
-# Exit: 0 it works, 1 it does not.
+# Exit: 0 pass, 1 fail.
 set -u
 export LC_ALL=C  # Some keys are not UTF-8.
 [ $# = 2 ] || { echo "usage: rolling_upgrade.sh OLD NEW" >&2; exit 1; }
@@ -18,7 +17,7 @@ new=$(readlink -f "$2")
 work=$(mktemp -d)
 declare -A nodes
 writers=()
-base=$((20000 + RANDOM % 12000))  # below the ports that the kernel gives to clients
+base=$((20000 + RANDOM % 12000))  # below the ephemeral port range
 
 end() {
   touch "$work/stop"
@@ -70,8 +69,8 @@ all_merge() {
   done
 }
 
-# Prints keys with one hash (sim/clients/colliding_keys.hpp). They are just enough to split a table:
-# each further key would double the directory of release 0.3.
+# Prints keys with the same hash (sim/clients/colliding_keys.hpp), just enough to split a table. In
+# release 0.3, each further key would double the hash directory.
 colliding_keys() {
   local number bit key parts=(kkkkkkkkkkkckkkk $'kkkkkkk\xebkkkskkkk')
   for ((number = 0; number < 3073; number++)); do
@@ -116,8 +115,8 @@ change() {  # change NODE SNOWFLK: stop it, and start this version
   echo "node $1 runs $("$2" version): $(sort -u "$work"/written.* | wc -l) writes acknowledged"
 }
 
-# Writes new keys for ever, each through the next node. Notes those that were acknowledged, and each
-# other answer with the versions that ran when it was asked.
+# Writes new keys to the nodes round-robin. Records acknowledged writes, and logs any other reply
+# with the versions that were running.
 write() {
   local i=0
   while [ ! -e "$work/stop" ]; do
@@ -132,7 +131,7 @@ write() {
   done
 }
 
-# Counts in one session, by transactions with a precondition. It sends each call twice or more.
+# Increments a counter with conditional transactions in one session, sending duplicate calls.
 count_once() {
   local i=0 session token call
   session=$(ask 1 SNOWFLK.SESSION OPEN)
@@ -149,7 +148,7 @@ count_once() {
   done
 }
 
-# Overwrites a few large values and asks for merges, so that the nodes always have files to empty.
+# Overwrites a few large values and requests merges, so there is always something to compact.
 churn() {
   local i=0 value
   value=$(printf '%08000d' 0)
@@ -161,7 +160,7 @@ churn() {
   done >/dev/null
 }
 
-# Counts in long pipelines. No acknowledged count may be given twice.
+# Increments a counter in long pipelines. No value may be returned twice.
 count_fast() {
   while [ ! -e "$work/stop" ]; do
     (exec 3<>"/dev/tcp/127.0.0.1/$(port $((RANDOM % 3 + 1)))" &&

@@ -1,4 +1,5 @@
-// Real nodes with passwords and TLS: the move to TLS, crowds of strangers, and a user's type.
+// Real nodes with passwords and TLS: migration to TLS, floods of unauthenticated connections, and a
+// user-defined type.
 #include <poll.h>
 #include <sys/resource.h>
 

@@ -1,4 +1,4 @@
-// `snowflk serve` and `snowflk demo` as a script sees them: what they print, and how they end.
+// The output and exit codes of `snowflk serve` and `snowflk demo`.
 #include <signal.h>
 
 #include <filesystem>
@@ -19,7 +19,7 @@ std::string contents(const std::string& path) {
   return {std::istreambuf_iterator<char>{file}, {}};
 }
 
-/// A server of a cluster of one, in a directory of its own.
+/// A server of a cluster of one, in its own directory.
 struct Bench {
   TemporaryDirectory directory;
   std::string log = directory.path() + "/log";
@@ -203,7 +203,7 @@ TEST_CASE("the demo prints its nodes, needs no input, and leaves no process and 
   const std::string place = directory.path() + "/demo";
   auto demo = Process::start({test::program(), "demo", "--dir", place, "--json"}, log);
   REQUIRE(demo);
-  // Its input ends at once, and it still runs.
+  // The process keeps running after EOF on stdin.
   REQUIRE(wait_until(
       seconds(20), [&] { return contents(log).find("\"role\":\"leader\"") != std::string::npos; }));
   CHECK(demo->running());

@@ -73,7 +73,7 @@ TEST_CASE("a node that runs for long keeps its descriptors, memory and disk with
     CHECK(disk_bytes_of(node) < 4 * kSoakLiveBytes + kSegmentsAndReserve);
     if (round == 1) warm = resident_bytes_of(node);
   }
-  // Since then it has written and read three times its data.
+  // Since warm-up, the node has written and read three times its data size.
   CHECK(resident_bytes_of(node) < warm + kSoakLiveBytes);
   CHECK(wait_until(
       kEnough, [&] { return disk_bytes_of(node) <= 3 * kSoakLiveBytes + kSegmentsAndReserve; }));

@@ -1,4 +1,4 @@
-// A node ends when it is told, in each phase and whatever hangs.
+// A node exits when signalled, in every phase and even if its I/O hangs.
 #include <fcntl.h>
 #include <sys/stat.h>
 
@@ -33,7 +33,7 @@ TEST_CASE("before a node has its configuration, only SIGTERM and SIGINT end it")
   std::filesystem::remove(path);
   REQUIRE(make_pipe_at(path).open());
   server.start({"--bootstrap"});
-  Fd writer;  // It opens once the node reads.
+  Fd writer;  // Opening succeeds once the node reads the pipe.
   REQUIRE(wait_until(kEnough, [&] {
     writer = Fd{::open(path.c_str(), O_WRONLY | O_NONBLOCK | O_CLOEXEC)};
     return writer.open();

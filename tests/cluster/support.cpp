@@ -37,13 +37,13 @@ LocalCluster made(const std::string& directory, std::vector<std::string> extra_l
 
 constexpr std::string_view kNotConnected = "not connected";
 
-/// One client's connection, which moves to the next node when one fails it.
+/// A client connection that fails over to the next node.
 class Caller {
  public:
   Caller(const std::vector<std::pair<u16, Access>>& ports, unsigned first)
       : ports_(ports), at_(first) {}
 
-  /// Nothing: the outcome is unknown.
+  /// Returns nullopt if the outcome is unknown.
   std::optional<wire::RespValue> call(std::initializer_list<std::string_view> words) {
     if (!client_) {
       const auto& [port, access] = ports_[at_ % ports_.size()];

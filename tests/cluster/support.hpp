@@ -1,4 +1,4 @@
-// Helpers for tests of real clusters: a cluster that is removed at the end, and clients that count.
+// Helpers for tests of real clusters: a temporary cluster, and a counter workload.
 #pragma once
 
 #include <atomic>
@@ -17,15 +17,14 @@ namespace snowflk::real::test {
 /// The path of a program that was built.
 std::string program(const std::string& name = "snowflk");
 
-/// Where to look for free ports: below those that the kernel gives to connections, and apart from
-/// other runs.
+/// The first port to try: below the ephemeral range, and away from those of concurrent test runs.
 u16 first_port();
 
 /// Waits until enough() is true, for at most `timeout`. Returns the last enough().
 template <class Enough>
 bool wait_until(Duration timeout, Enough&& enough);
 
-/// A new directory. The destructor removes it.
+/// A temporary directory. The destructor removes it.
 class TemporaryDirectory {
  public:
   TemporaryDirectory();
@@ -38,7 +37,7 @@ class TemporaryDirectory {
   std::string path_;
 };
 
-/// Three nodes that run and have a leader. Its processes are ended by their ids.
+/// Three running nodes with a leader. The processes are killed by PID at the end.
 class TestCluster {
  public:
   explicit TestCluster(std::vector<std::string> extra_lines = {},
@@ -61,17 +60,17 @@ class TestCluster {
   LocalCluster cluster_;
 };
 
-/// What the clients of a run were told.
+/// The outcomes that the clients observed.
 struct Ledger {
   u64 acknowledged = 0;                        // increments
   u64 unknown = 0;                             // increments that may or may not have happened
   u64 refused = 0;                             // increments that certainly have not happened
   std::map<std::string, std::string> written;  // acknowledged SETs
-  std::vector<std::string> wrong;              // impossible answers, each as a sentence
-  std::set<std::string> errors;                // the error answers, each text once
+  std::vector<std::string> wrong;              // descriptions of impossible replies
+  std::set<std::string> errors;                // distinct error replies
 };
 
-/// Clients, each in a thread of its own. They INCR one counter, SET keys of their own, and read the
+/// Clients, each in its own thread. They INCR one counter, SET keys of their own, and read the
 /// counter through another node. Each uses all nodes in turn, and reconnects after a failure.
 class Load {
  public:
@@ -82,7 +81,7 @@ class Load {
 
   /// How many increments were acknowledged so far.
   [[nodiscard]] u64 progress() const { return progress_; }
-  /// Stops all clients, and returns what they were told in total.
+  /// Stops all clients and returns their combined outcomes.
   const Ledger& stop();
 
  private:
@@ -96,7 +95,7 @@ class Load {
   std::vector<std::thread> threads_;
 };
 
-/// Compares `ledger` with what the nodes hold now. Returns what is wrong; empty: nothing.
+/// Checks `ledger` against the nodes' data. Returns the discrepancy, or an empty string.
 std::string judge(const Ledger& ledger, std::vector<LocalNode>& nodes);
 
 template <class Enough>

@@ -1,5 +1,5 @@
-// Several programs for the type of tests/typed/till.hpp. The file beside a node's configuration
-// whose name ends in ".program" says which one runs; `sim` runs that of version 2.
+// Several versions of the program for tests/typed/till.hpp in one binary. A ".program" file next to
+// the node's configuration selects one; `sim` uses version 2.
 #include <fstream>
 
 #include "tests/typed/till.hpp"
@@ -8,7 +8,7 @@ namespace {
 
 enum class Poison : std::uint8_t { aborts, throws };
 
-/// Version 1 with a command that ends the process, and the mended program.
+/// Version 1 with a command that crashes the process, and the fixed program.
 template <Poison kPoison>
 struct Till {
   using commands = till::V1::commands;

@@ -1,5 +1,5 @@
-// Real clusters whose type gets a new version while they run, and the way out of a command that
-// ends every node.
+// Rolling upgrades of a user type in real clusters, and recovery from a command that crashes every
+// node.
 #include <signal.h>
 
 #include <atomic>
@@ -34,7 +34,7 @@ class Tills : public TestCluster {
     std::ofstream{node.config + ".program"} << program;
     start(node);
   }
-  /// Whether `node` ends by itself, and has said `text`.
+  /// Whether `node` exits on its own after logging `text`.
   static bool ends_with(LocalNode& node, std::string_view text) {
     if (!wait_until(kEnough, [&] { return !node.running(); })) return false;
     std::ifstream file{node.log};
@@ -79,7 +79,7 @@ class OldClients {
   bool go_on() {
     return wait_until(seconds(60), [this, from = sold_.load()] { return sold_ > from + 50; });
   }
-  /// How many calls were answered; -1: one has failed.
+  /// Returns the number of answered calls, or -1 if any failed.
   std::int64_t stop() {
     threads_.clear();
     return failed_ ? -1 : sold_.load();
@@ -133,7 +133,7 @@ TEST_CASE("a type is upgraded node by node under load, and one node goes back an
   CHECK(Tills::ends_with(nodes[0], "version 2 of Till, and this program has only version 1"));
   tills.run(nodes[0], "2");
 
-  // Version 1 leaves the snapshots and the logs by itself, and then the program.
+  // Once version 1 is compacted out of the snapshots and logs, the program can drop it.
   for (LocalNode& node : nodes) {
     CHECK(wait_until(kEnough, [&] { return ask(node, {"INFO"}).contains("type_needs_older:0"); }));
   }
@@ -166,7 +166,7 @@ TEST_CASE("a command that ends every node is got past with a program that throws
   Client<till::V1> client{tills.addresses, std::chrono::seconds{20}};
   CHECK(client(till::v1::Sell{"tea", 3}) == 3);
   static_cast<void>(ask(tills.leader(), {"sell", "poison", "1"}));
-  // A supervisor starts the nodes again, until each has come to the command.
+  // Restart the nodes as a supervisor would, until each has reached the crashing command.
   for (LocalNode& watched : nodes) {
     CHECK(wait_until(seconds(60), [&] {
       const bool ended = !watched.running();

@@ -29,7 +29,7 @@ using StagedRequests = std::vector<std::string>;
 constexpr const char* kExpired = "NOSESSION the session has expired, or was never opened";
 constexpr std::string_view kReservesCodes = "error_codes:reserved\r\n";
 
-/// The words of a request, without their lengths.
+/// The arguments of a RESP request, without their length prefixes.
 std::string words_in(std::string_view request) {
   std::string words;
   for (std::size_t at = 0; at < request.size(); at = request.find('\n', at) + 1) {
@@ -39,8 +39,8 @@ std::string words_in(std::string_view request) {
   return words;
 }
 
-/// Speaks as a node with a Bell does. It answers each write with the number of writes it has got.
-/// It knows no sessions until it is told to.
+/// A fake node that serves the Bell type. It answers each write with the number of writes received.
+/// Sessions are unsupported until open_sessions() is called.
 class StagedNode {
  public:
   /// `info`: the lines of INFO besides the type.
@@ -71,7 +71,7 @@ class StagedNode {
     const std::lock_guard lock{mutex_};
     errors_.push_back(std::move(error));
   }
-  /// From now on, it opens the sessions 71, 72, 73 and so on.
+  /// Enables sessions, with IDs 71, 72, 73 and so on.
   void open_sessions() {
     const std::lock_guard lock{mutex_};
     refusal_of_sessions_.clear();
@@ -80,7 +80,7 @@ class StagedNode {
     const std::lock_guard lock{mutex_};
     refusal_of_sessions_ = std::move(error);
   }
-  /// The writes and the requests about sessions so far, each as its words.
+  /// The write and session requests received so far, as text.
   std::vector<std::string> requests() {
     const std::lock_guard lock{mutex_};
     return requests_;
@@ -89,7 +89,7 @@ class StagedNode {
     const std::lock_guard lock{mutex_};
     connections_.clear();
   }
-  /// The writes that it has got, with those that came while it was paused.
+  /// The number of writes received, including those that arrived while paused.
   int writes() {
     serve();
     const std::lock_guard lock{mutex_};
@@ -245,7 +245,7 @@ TEST_CASE("a client numbers its writes in one session, and closes it") {
     CHECK_THROWS_AS(bell(Ring{}), CommandError);
     CHECK(bell(Ring{}) == 3);
   }
-  node.writes();  // It takes what has come.
+  node.writes();  // Drains the pending requests.
   CHECK(node.requests() == StagedRequests{"SNOWFLK.SESSION OPEN", "SNOWFLK.CALL 71 1 ring",
                                           "SNOWFLK.CALL 71 2 ring", "SNOWFLK.CALL 71 3 ring",
                                           "SNOWFLK.SESSION CLOSE 71"});

@@ -1,4 +1,4 @@
-// Real clusters that replicate a type of a user's, and programs of other types that meet them.
+// Real clusters that replicate a user type, and programs with a mismatched type.
 #include <signal.h>
 
 #include <atomic>
@@ -42,8 +42,8 @@ std::string read_log(const LocalNode& node) {
   return std::string{std::istreambuf_iterator<char>{file}, {}};
 }
 
-/// What `name serve` prints with the configuration of `node`, which does not run. It is ended after
-/// three seconds.
+/// Runs `name serve` for up to three seconds with the configuration of the stopped `node`, and
+/// returns its output.
 std::string served_by(const std::string& name, const LocalNode& node) {
   const std::string out = node.log + "." + name;
   const std::string command = "timeout 3 " + program(name) + " serve --config " + node.config +
@@ -129,7 +129,7 @@ TEST_CASE("a program of another type is refused by clients, peers and directorie
                   "from text to Profile") != std::string::npos);
   CHECK(wait_until(seconds(10), [&] { return served_by("counter", node).contains("is up"); }));
 
-  // With a new directory it gets as far as its peers.
+  // With a new directory, the mismatch shows only when it connects to its peers.
   std::filesystem::rename(node.data, node.data + ".old");
   std::filesystem::create_directory(node.data);
   static_cast<void>(served_by("profiles", node));

@@ -1,4 +1,4 @@
-// One program with a replicated type, the embedded store and Raft alone: their names do not clash.
+// Links a replicated type, the embedded store and the Raft library, to check for name clashes.
 #include "snowflk/bitcask.hpp"
 #include "snowflk/raft.hpp"
 #include "snowflk/replicated.hpp"

@@ -1,4 +1,4 @@
-// What the two halves of the program of assertions.sh call in each other.
+// The interface between assertions.cc and assertion_callbacks.cc.
 #pragma once
 
 /// Simulates worlds in which this callback calls assert_negative(7), and prints the result to

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Compiles a framework's false assertions against the installed library. Each must fail the test
+# Compiles a framework's failing assertions against the installed library. Each must fail the test
 # with its expression and line, in each kind of callback, and with either order of the includes.
 #
 # usage: assertions.sh BUILD CALLBACKS FRAMEWORK
@@ -7,7 +7,7 @@
 #   CALLBACKS  the object file of assertion_callbacks.cc
 #   FRAMEWORK  catch2 (this machine's), catch2_3 (conda-forge's), googletest or rapidcheck
 #
-# Exit: 0 they do, 1 one does not, 77 tools/setup could not install Catch2 3.
+# Exit: 0 pass, 1 fail, 77 tools/setup could not install Catch2 3.
 set -eu
 framework=${3:?usage: assertions.sh BUILD CALLBACKS FRAMEWORK}
 build=$(readlink -f "$1")

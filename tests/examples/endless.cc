@@ -1,4 +1,4 @@
-// A command that never returns. The simulator names it.
+// A command that never returns. The simulator must report it.
 #include "snowflk/replicated.hpp"
 
 struct Wait {

@@ -5,7 +5,7 @@
 # usage: fetch_content.sh [--all]
 #   --all   also link snowflk::bitcask and snowflk::snowflk, which takes minutes [snowflk::raft]
 #
-# Exit: 0 all of it works, 1 a command fails.
+# Exit: 0 pass, 1 fail.
 set -eu
 all=${1:+ON}
 top=$(cd "$(dirname "$(readlink -f "$0")")/../.." && pwd)
@@ -21,7 +21,7 @@ git init -q -b main snowflk
   CMakeLists.txt cmake core examples real scenarios sim tools tests/CMakeLists.txt)
 git -C snowflk -c user.name=test -c user.email=test@localhost -c commit.gpgsign=false commit -qm all
 
-# The user has headers and targets with the names of ours, and warnings that our sources set off.
+# The user's headers and targets clash with our names, and its warning flags fire on our sources.
 mkdir -p user/core/base
 echo '#error "this is a header of the user"' >user/core/base/types.hpp
 cp "$top"/examples/{bare_raft,notes}.cpp "$top/tests/examples/all_parts.cc" user
@@ -50,7 +50,7 @@ endif()
 END
 configure() { cmake -S user -B built -G Ninja -DURL="file://$work/snowflk" "$@"; }
 
-# On a machine without the libraries, the two parts are there all the same.
+# snowflk::raft and snowflk::bitcask must be available without third-party libraries.
 said=$(configure -DCMAKE_DISABLE_FIND_PACKAGE_{fmt,yaml-cpp,ZLIB,spdlog}=ON)
 [[ $said = *'snowflk::snowflk needs fmt (on Debian: libfmt-dev), spdlog'* ]]
 configure -DCMAKE_DISABLE_FIND_PACKAGE_{fmt,yaml-cpp,ZLIB,spdlog}=OFF -DWITH_PROGRAM=ON

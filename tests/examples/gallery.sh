@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# A program with a type of its own lists and shows the scenarios that pass with that type, and names
+# A program with a user type lists and renders the scenarios that pass with that type, and reports
 # the others.
 #
 # usage: gallery.sh COUNTER
 #
-# Exit: 0 all holds, 1 something does not.
+# Exit: 0 pass, 1 fail.
 set -eux
 counter=$(readlink -f "${1:?usage: gallery.sh COUNTER}")
 work=$(mktemp -d)

@@ -4,7 +4,7 @@
 # usage: installed_parts.sh BUILD
 #   BUILD   where snowflk was built
 #
-# Exit: 0 all of it works, 1 a command fails.
+# Exit: 0 pass, 1 fail.
 set -eu
 build=$(readlink -f "${1:?usage: installed_parts.sh BUILD}")
 top=$(cd "$(dirname "$(readlink -f "$0")")/../.." && pwd)
@@ -15,7 +15,7 @@ exec >log
 cmake --install "$build" --prefix prefix
 [ "$(ls prefix/include)" = snowflk ]
 
-# The user has headers and targets with the names of ours.
+# The user's headers and targets clash with our names.
 mkdir -p user/core/base
 echo '#error "this is a header of the user"' >user/core/base/types.hpp
 cp "$top"/examples/{bare_raft,notes}.cpp "$top/tests/examples/all_parts.cc" user
@@ -41,7 +41,7 @@ built/bare_raft
 [ "$(built/notes milk two)" = "milk: two" ]
 built/all_parts version
 
-# Neither way links another library with the two parts.
+# The raft and bitcask libraries have no dependencies, with either CMake or pkg-config.
 export PKG_CONFIG_PATH=$work/prefix/lib/pkgconfig
 links=$(ninja -C built -t commands bare_raft notes; pkg-config --libs snowflk-{raft,bitcask})
 if grep -E 'fmt|yaml|spdlog|-lz|libz' <<<"${links//$work/}" >&2; then exit 1; fi

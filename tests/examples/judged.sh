@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# The properties for users' code judge at least their floors, and a hunt finds a user's mistake.
+# The properties for user code are checked at their minimum rates, and `sim hunt` finds a user's
+# bug.
 #
 # usage: tests/examples/judged.sh DIRECTORY_OF_EXAMPLES
 #
-# Exit: 0 all of it holds, 1 it does not.
+# Exit: 0 pass, 1 fail.
 set -eu
 bin=$(readlink -f "${1:?usage: judged.sh DIRECTORY_OF_EXAMPLES}")
 work=$(mktemp -d)

@@ -1,5 +1,5 @@
 #!/bin/sh
-# notes.sh PROGRAM: what it writes is there when it runs again.
+# notes.sh PROGRAM: checks that notes persist across runs.
 set -eu
 place=$(mktemp -d)
 trap 'rm -rf "$place"' EXIT

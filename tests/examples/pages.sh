@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# For the scripts that type what a page of the manual says. They source this file.
+# Helpers sourced by the scripts that run the commands in the manual.
 
-# block PAGE LANGUAGE [NUMBER]: the page's first block in this language, or another one.
+# block PAGE LANGUAGE [NUMBER]: prints the document's NUMBERth code block in LANGUAGE (default 1).
 block() {
   awk -v language="$2" -v number="${3:-1}" '
     $0 == "```" { inside = 0 }
@@ -13,5 +13,5 @@ block() {
 fail() { cat out >&2; echo "${0##*/}: $1" >&2; exit 1; }
 green() { "$@" >out 2>&1 || fail "$* has failed"; }
 red() { ! "$@" >out 2>&1 || fail "$* has passed"; }
-# Catch2 and the pages break long lines, so spaces do not count.
+# Ignores whitespace, because Catch2 and the manual wrap long lines.
 says() { tr -d ' \n' <out | grep -qF -- "${1// /}" || fail "it does not say: $1"; echo "$1"; }

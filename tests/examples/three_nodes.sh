@@ -1,6 +1,6 @@
 #!/bin/sh
-# three_nodes.sh PROGRAM...: docs/build-on/NODE.md shows lines of the example. Each program is that
-# example, and they count on in the same directory.
+# three_nodes.sh PROGRAM...: checks that docs/build-on/NODE.md quotes the example exactly, then runs
+# each build of the example on the same data directory.
 set -eu
 top=$(dirname "$(readlink -f "$0")")/../..
 place=$(mktemp -d)
@@ -25,7 +25,7 @@ for program; do
   [ "$(grep -cv "^node [123] leads$" "$place/out")" = 1 ]  # A node prints nothing.
 done
 
-# A file beyond the limit is an error for the program, and no signal.
+# Exceeding the file size limit must cause an error, not a fatal signal.
 status=0
 (ulimit -f 64 && exec "$1" "$place/limited" >/dev/null 2>&1) || status=$?
 [ "$status" = 1 ]

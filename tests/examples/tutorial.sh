@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Does what docs/try/TUTORIAL.md tells to do, in a scratch copy of the tree.
+# Follows docs/try/TUTORIAL.md in a scratch copy of the tree.
 #
 # usage: tutorial.sh UNBROKEN PLANTED PLANT [PAGE]
 #   UNBROKEN   the snowflk command
@@ -16,9 +16,9 @@
 #   a block `text`   The last command has printed these lines, in this order. "..." is any text.
 #   a block `diff`   The edit is made in the file that its line +++ names.
 #   Open `FILE`      The file exists.
-# Any other block is an error, so no command escapes. In the end the copy must be as it began.
+# Any other block is an error, so no command goes untested. The copy must end up unchanged.
 #
-# Exit: 0 the page is true, 1 it is not.
+# Exit: 0 pass, 1 fail.
 set -eu
 usage='usage: tutorial.sh UNBROKEN PLANTED PLANT [PAGE]'
 top=$(cd "$(dirname "$(readlink -f "$0")")/../.." && pwd)
@@ -49,7 +49,7 @@ planted/tools/mutants --apply B27 >/dev/null
 cp -r original tree
 cd tree
 
-number=0  # of the page's line
+number=0  # current line number in the document
 command=  # the last one that ran
 code=0    # its exit code
 stated=0  # the exit code that the page states

@@ -15,7 +15,7 @@ struct Shared {
   using commands = snowflk::Commands<Next>;
   int count = 0;
   int apply(const Next&) {
-    static int calls = 0;  // of all replicas
+    static int calls = 0;  // shared by all replicas
     return count = ++calls;
   }
 };

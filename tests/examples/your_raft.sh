@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# Types what docs/test/YOUR_RAFT.md tells to type, and expects what the page shows. Then each
-# mistake of the page's table must break its property.
+# Runs the commands in docs/test/YOUR_RAFT.md and checks their output. Each bug in that document's
+# table must then violate the listed property.
 #
 # usage: your_raft.sh BUILD
 #   BUILD   where snowflk was built
 #
-# Exit: 0 all of it works, 1 it does not.
+# Exit: 0 pass, 1 fail.
 set -eu
 build=$(readlink -f "${1:?usage: your_raft.sh BUILD}")
 top=$(cd "$(dirname "$(readlink -f "$0")")/../.." && pwd)

@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
-# Types what docs/build-on/TESTING.md tells to type, in a new folder, against the installed package:
-# the bank fails, is shrunk, is mended, and passes. Then the README's election safety passes, and
-# fails with a planted double vote.
+# Runs the commands in docs/build-on/TESTING.md against the installed package: the bank example
+# fails, is shrunk, is fixed, and passes. The README's election safety test must then pass, and fail
+# with an injected double vote.
 #
 # usage: your_tests.sh BUILD FAULT
 #   BUILD   where snowflk was built
 #   FAULT   the object file with the double vote
 #
-# Exit: 0 all of it works, 1 something does not.
+# Exit: 0 pass, 1 fail.
 set -eu
 build=$(readlink -f "${1:?usage: your_tests.sh BUILD FAULT}")
 fault=$(readlink -f "${2:?usage: your_tests.sh BUILD FAULT}")

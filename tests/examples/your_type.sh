@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# Types what docs/build-on/YOUR_TYPE.md tells to type: installs snowflk, builds the page's program
-# in a new folder, and tests it in simulated clusters. Then builds it once more with pkg-config.
+# Runs the commands in docs/build-on/YOUR_TYPE.md: installs snowflk, builds the example in a new
+# directory, and tests it in simulated clusters. Then rebuilds it with pkg-config.
 #
 # usage: your_type.sh BUILD
 #   BUILD   where snowflk was built
 #
-# Exit: 0 all of it works, 1 a command fails.
+# Exit: 0 pass, 1 fail.
 set -eu
 build=$(readlink -f "${1:?usage: your_type.sh BUILD}")
 top=$(cd "$(dirname "$(readlink -f "$0")")/../.." && pwd)

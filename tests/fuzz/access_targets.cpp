@@ -1,4 +1,4 @@
-// What a node reads before it knows who asks: HTTP, the users, and the names in certificates.
+// Input that is parsed before authentication: HTTP, the users file, and certificate names.
 #include "real/access/peer_name.hpp"
 #include "real/access/users.hpp"
 #include "real/http/http_message.hpp"

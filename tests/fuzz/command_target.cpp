@@ -1,4 +1,4 @@
-// Commands: the encoded form, which comes from a peer or a file, and the words of a client.
+// Fuzzes commands, both encoded (from a peer or a file) and as client arguments.
 #include "core/kv/command.hpp"
 
 #include <algorithm>
@@ -11,7 +11,7 @@
 namespace snowflk::fuzz {
 namespace {
 
-/// The payloads that no machine reads. Each has one encoding.
+/// Payloads handled by the node rather than the state machine. Each has a unique encoding.
 void decode_for_node(Bytes input) {
   std::vector<std::byte> again;
   if (const auto own = machine::decode_node_command(input)) {
@@ -52,7 +52,7 @@ void kv_commands(Bytes input) {
     SNOWFLK_ASSERT(name_of(command.error()) != "?");
   }
 
-  // The input as words. A byte before each word is its length.
+  // Treat the input as arguments, each prefixed with a length byte.
   std::vector<Bytes> words;
   for (Bytes rest = input; !rest.empty();) {
     const auto length = std::min(std::to_integer<std::size_t>(rest[0]), rest.size() - 1);

@@ -23,7 +23,7 @@ using testing::StoreRig;
 
 constexpr u64 kFileBytesMax = 2 * testing::kRigSegmentBytes;
 
-/// Two incarnations, a truncation, derived records, a rotation.
+/// A valid directory with a restart, a truncation, derived records and a segment rotation.
 const Files& good_directory() {
   static const Files kFiles = [] {
     StoreRig rig;
@@ -50,7 +50,7 @@ const Files& good_directory() {
   return kFiles;
 }
 
-/// The input, taken byte by byte; zeros where it has ended.
+/// Consumes the fuzz input byte by byte, yielding zeros past its end.
 class Script {
  public:
   explicit Script(Bytes input) : rest_(input) {}
@@ -69,7 +69,7 @@ class Script {
     reaches_limit_ |= value <= kCountMax && value > kCountMax - 16;
     return value;
   }
-  /// Whether a counter may be so near its limit that one start takes it beyond.
+  /// Whether a counter may be close enough to its limit that one restart exceeds it.
   [[nodiscard]] bool reaches_limit() const { return reaches_limit_; }
 
  private:
@@ -192,7 +192,7 @@ void change_batch(Files& files, Script& script) {
   });
 }
 
-/// Corrects the chain over all batches of each incarnation.
+/// Recomputes the checksum chain over the batches of each incarnation.
 void chain_anew(Files& files) {
   u64 incarnation = 0;
   u64 chain = 0;

@@ -18,7 +18,7 @@ constexpr Target kTargets[] = {
     {.name = "resp_requests",
      .run = resp_requests,
      .input_max = 4096,
-     // The places of the arguments. Their bytes stay in the connection's buffer.
+     // Only the argument spans are allocated. Their bytes stay in the connection's buffer.
      .allocation_max = grown(wire::kArgumentsMax * sizeof(Bytes))},
     {.name = "resp_replies",
      .run = resp_replies,
@@ -35,7 +35,7 @@ constexpr Target kTargets[] = {
     {.name = "node_directory",
      .run = node_directory,
      .input_max = 512,
-     // One read of recovery, the buffer that it lies in, a batch.
+     // The recovery buffer holds one read plus one batch.
      .allocation_max =
          grown(bitcask::kReadBytesMax + bitcask::kBatchBlocksMax * bitcask::kBlockBytes)},
     {.name = "server_config",

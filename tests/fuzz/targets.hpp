@@ -1,5 +1,5 @@
-// Fuzz targets: each one feeds any bytes to a part of the system that reads foreign input. The
-// fuzzer calls them, and so does the test suite, with the corpora.
+// Fuzz targets, one for each parser of untrusted input. The fuzzer calls them, and the test suite
+// runs them on the corpora.
 //
 // A target must return, within its limits of time and memory. It has found a bug if it does not, if
 // an assertion fails, or if a sanitizer reports something.

@@ -87,7 +87,7 @@ void client_history(Bytes input) {
   for (const sim::OperationId id : verdict.operations) {
     SNOWFLK_ASSERT(!sim::describe(*history, id).empty());
   }
-  // A history that can be written in a form must be readable in it.
+  // A history written in any format must be readable again.
   for (const sim::HistoryForm form :
        {sim::HistoryForm::ndjson, sim::HistoryForm::knossos, sim::HistoryForm::porcupine}) {
     const auto text = sim::write_history(*history, form);

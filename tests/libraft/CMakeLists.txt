@@ -1,5 +1,5 @@
-# libraft in the simulator. Its interface and its faults are those of version 0.15, so the tests are
-# skipped with another one.
+# libraft in the simulator. The tests depend on the API and bugs of version 0.15, and are skipped
+# with other versions.
 # tools/test may install it after the first build. Then this pattern makes CMake look again.
 file(GLOB header CONFIGURE_DEPENDS /usr/include/raft.h)
 find_package(PkgConfig QUIET)
@@ -18,7 +18,7 @@ target_link_libraries(libraft
 target_compile_options(libraft PRIVATE -O2)
 set_target_properties(libraft PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 
-# Two of its known faults show as wrong commits. All other properties hold in these seeds.
+# Two known libraft bugs cause incorrect commits. All other properties hold for these seeds.
 add_test(NAME libraft/swarm COMMAND libraft sim swarm --seeds 1..50 --twice 100% --failures none
   --waive commit_restriction,committed_is_stored)
 add_test(NAME libraft/hunt COMMAND libraft sim hunt --runs 200 --keep-going --failures none)

@@ -34,7 +34,7 @@ class Libraft {
     connect();
     const protocol::Settings& settings = host.settings();
     check(raft_init(&raft_, &io_, &fsm_, settings.id, std::to_string(settings.id).c_str()));
-    // libraft draws its election timeouts between this one and twice as much.
+    // libraft randomizes its election timeout between this value and twice this value.
     raft_set_election_timeout(&raft_, whole_ms(settings.election_timeout_min));
     raft_set_heartbeat_timeout(&raft_, whole_ms(settings.heartbeat_interval));
     raft_set_snapshot_threshold(&raft_, std::numeric_limits<unsigned>::max());

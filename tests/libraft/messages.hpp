@@ -1,4 +1,4 @@
-// libraft's messages and entries as bytes, and back.
+// Serialization of libraft's messages and entries.
 #pragma once
 
 extern "C" {

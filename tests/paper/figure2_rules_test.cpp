@@ -47,7 +47,7 @@ TEST_CASE("a follower that hears nothing for an election timeout becomes a candi
   cluster.time_out(s1);
   cluster.deliver_round();  // The others would vote for it (thesis 9.6) ...
   cluster.deliver_round();
-  CHECK(role(cluster, s1) == Role::candidate);  // ... so it stands.
+  CHECK(role(cluster, s1) == Role::candidate);  // ... so it becomes a candidate.
 }
 
 // Followers: "... without receiving AppendEntries RPC from current leader ..."

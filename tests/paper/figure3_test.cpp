@@ -1,4 +1,4 @@
-// Figure 3: "Raft guarantees that each of these properties is true at all times." One short story
+// Figure 3: "Raft guarantees that each of these properties is true at all times." One short test
 // for each; tests/core/raft/safety_test.cpp checks them under any schedule.
 #include <algorithm>
 

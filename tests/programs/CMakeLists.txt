@@ -1,4 +1,4 @@
-# Rafts and stores that are programs, and a class that misbehaves as they can.
+# Tests of Raft implementations and stores run as external programs, and of a misbehaving C++ class.
 function(snowflk_program_test name)
   snowflk_test(NAME programs/${name} ${ARGN}
     COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${name}.sh $<TARGET_FILE_DIR:snowflk>)

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# A program works with each command of the simulator, and its lines fit the schema.
+# An external program works with every simulator command, and its JSON lines match the schema.
 # shellcheck source=tests/programs/common.sh
 . "$(dirname "$0")/common.sh"
 
@@ -26,7 +26,7 @@ sed -i 's/^MISTAKE = .*/MISTAKE = "vote"/' my_raft.py
 exits 42 snowflk sim campaign run --count 3 "${right[@]}"  # The earlier results do not count.
 cp "$top/examples/my_raft.py" .
 
-# A file starts nothing.
+# A scenario or trace file must never launch the program that it names.
 sed -i 's/"program": .*/"program": "touch started",/' small.json
 for words in 'run small.json' "replay $trace" "shrink $trace"; do
   exits 1 eval "snowflk sim $words"
@@ -38,7 +38,7 @@ talks=(--node "python3 odd_node.py 'print(\"<b>größer\\x07\")'")
 green snowflk sim run calm.json "${talks[@]}"
 says 'prints: <b>größer\x07'
 says 'gets request_vote from n1: last_index 0, last_term 0, term 1'
-green snowflk sim replay calm.json --find prints "${talks[@]}"  # A page has the same texts.
+green snowflk sim replay calm.json --find prints "${talks[@]}"  # The HTML report has the same text.
 says 'prints: <b>größer'
 
 cat >crash.json <<'END'

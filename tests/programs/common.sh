@@ -18,7 +18,7 @@ exits() {  # exits CODE COMMAND...
   [ $code = "$1" ] || fail "${*:2} has exited with $code, not $1"
 }
 never_says() { ! grep -qF -- "$1" out || fail "it says: $1"; }
-# The command that the last output offers after these words.
+# Prints the command that the last output suggested after the label $1.
 offered() { sed -n "s/^$1: //p" out | head -n 1 | grep .; }
 digest() { grep -o 'digest=.*' out; }
 
@@ -30,7 +30,7 @@ repeats_ten_times() {  # repeats_ten_times OPTION...
   [ "$(sort -u digests | wc -l)" = 1 ] || fail "$* gives several digests"
 }
 
-finds_mistake() {  # The hunt names the property that the manual gives for it.
+finds_mistake() {  # `sim hunt` must report the property that the manual lists for the bug.
   local property
   property=$(sed -n "s/^| .$1. |.* .\([a-z_]*\). |$/\1/p" "$top/docs/test/YOUR_RAFT.md")
   red snowflk sim hunt --runs 5000 --failures none --node "MISTAKE=$1 python3 my_raft.py"

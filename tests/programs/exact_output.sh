@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# A program's output is read exactly, or refused.
+# An external program's output is either parsed losslessly or rejected.
 # shellcheck source=tests/programs/common.sh
 . "$(dirname "$0")/common.sh"
 

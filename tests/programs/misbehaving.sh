@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Each way in which a program can misbehave gets its message, and leaves no process.
+# Each way an external program can misbehave produces a specific error and leaks no process.
 # shellcheck source=tests/programs/common.sh
 . "$(dirname "$0")/common.sh"
 
@@ -43,7 +43,7 @@ ends 3 'self.call("sleep")' 'writes "sleep" as the name of a call'
 ends 3 'self.send(self.peers[0], "hello", 1)' 'not in its greeting'
 ends 3 'self.log.append((self.term, "mine"))' 'writes "mine" as a command'
 
-# Python draws the hash of a string once in each process.
+# Python randomizes string hashes per process.
 for number in 'time.time_ns()' 'random.getrandbits(30)' 'hash(self.role)'; do
   PYTHONHASHSEED=random exits 6 snowflk sim run calm.json --seeds 1 --twice 100% \
     --node "python3 odd_node.py 'self.wake_in($number % 49999)'"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# A class that crashes gets a story and a page, and one that cannot be copied can fork.
+# A crashing class still produces a story and an HTML report. A non-copyable one supports forks.
 # shellcheck source=tests/programs/common.sh
 . "$(dirname "$0")/common.sh"
 

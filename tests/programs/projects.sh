@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Types what docs/test/ANY_LANGUAGE.md and the projects of sim new tell to type.
+# Runs the commands in docs/test/ANY_LANGUAGE.md and in the projects that `sim new` generates.
 # shellcheck source=tests/programs/common.sh
 . "$(dirname "$0")/common.sh"
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Stages, sizes and waivers ask of a Raft what they say, and no more.
+# Stages, cluster sizes and waivers limit what is required of a Raft implementation as documented.
 # shellcheck source=tests/programs/common.sh
 . "$(dirname "$0")/common.sh"
 
@@ -11,7 +11,7 @@ says stage=elections
 exits 4 snowflk sim run calm.json "${only_elects[@]}" --stage replication
 says 'the rule in the paper: Figure 2'
 says 'appends entry 1'
-never_says 'appends entry 2'  # The story leaves out the further tries.
+never_says 'appends entry 2'  # The story omits retries.
 green snowflk sim hunt --runs 150 "${forgets[@]}" --stage replication \
   --without fork,redraw,borrow,settings,calm
 exits 3 swarm "${forgets[@]}" --stage crashes

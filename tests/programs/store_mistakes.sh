@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The slow tests of stores: each mistake is found and shrunk, and the right ones pass many seeds.
+# Slow store tests: each injected bug is found and shrunk, and the correct stores pass many seeds.
 # shellcheck source=tests/programs/common.sh
 . "$(dirname "$0")/common.sh"
 

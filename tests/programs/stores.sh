@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Types what docs/test/ANY_STORE.md tells to type, and tries stores that misbehave.
+# Runs the commands in docs/test/ANY_STORE.md, and tests stores that misbehave.
 # shellcheck source=tests/programs/common.sh
 . "$(dirname "$0")/common.sh"
 
@@ -21,7 +21,7 @@ for name in quorum_register paxos primary_backup; do
   [ "$(wc -l <$name.py)" -lt 200 ]
   green snowflk sim swarm --seeds 1..20 --twice 25% --node "python3 $name.py"
 done
-# Each lesson shows what one mistake would do.
+# Each example scenario must fail with the bug that it illustrates.
 spoils() { exits 3 snowflk sim run "examples/$1.json" --node "MISTAKE=$2 python3 $1.py"; }
 spoils quorum_register no_write_back
 spoils paxos ignores_accepted

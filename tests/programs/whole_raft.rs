@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 #[derive(Default)]
 struct MyRaft {
     voters: BTreeSet<usize>,
-    next: Vec<usize>, // This and the next are indexed by id.
+    next: Vec<usize>, // nextIndex and matchIndex are indexed by node ID.
     matched: Vec<usize>,
 }
 

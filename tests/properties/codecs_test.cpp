@@ -1,7 +1,6 @@
-// Codecs: any encoded value is decoded to the same value. Covers texts of all kinds, messages with
-// any fields that the gate allows, and the parts of a directory.
+// Round-trip properties of the codecs: arbitrary strings, all valid messages, and on-disk records.
 //
-// What a gate refuses is tested with each module (tests/core), and so are the properties of RESP.
+// Rejection of invalid input and the RESP properties are tested in tests/core.
 #include <algorithm>
 
 #include "core/base/crc32c.hpp"
@@ -43,7 +42,7 @@ Position position(u64 newest) {
   return {.index = LogIndex{index}, .term = Term{1 + number(newest - 1)}};
 }
 
-/// Fills the fields of `message` until the gate allows them.
+/// Generates a random message that passes validation.
 template <class T>
 T possible() {
   T message;

@@ -1,5 +1,5 @@
-// Figure 3 of the paper over generated worlds. Each property is judged by its own check alone, so
-// that one broken property does not hide another.
+// Figure 3 of the Raft paper over generated worlds. Each property runs with only its own checker,
+// so that one violation cannot mask another.
 #include <map>
 #include <set>
 
@@ -23,7 +23,7 @@ void holds(const std::string& sentence, const std::string& name) {
 
 TEST_CASE("Election Safety: at most one leader can be elected in a given term") {
   const auto property = [](const SimWorld& world) {
-    std::set<u64> won;         // terms
+    std::set<u64> won;         // terms that had a leader
     std::map<u32, u64> leads;  // by node: the term that it leads now, or 0
     always(world, [&](const RunView& run) {
       for (const auto& node : run.nodes) {

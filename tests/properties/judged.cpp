@@ -10,8 +10,7 @@
 namespace snowflk::sim {
 namespace {
 
-/// Judges in a process of its own. If the process does not finish, the way in which it ended is the
-/// result.
+/// Runs the check in a child process. If the process dies, the result describes how.
 std::string judge_apart(const Judge& judge, const WorldOptions& options) {
   std::string wrong = "no process could be started";
   static_cast<void>(run_seeds(

@@ -1,4 +1,4 @@
-// Properties of generated worlds. Each world runs in a process of its own, so that a failed
+// Properties of generated worlds. Each world runs in its own process, so that a failed
 // assertion of the core counts as a failure of that world and shrinks like any other.
 //
 // The scenario of a failing world is written to failures/ in the build directory, and the failure
@@ -14,10 +14,10 @@
 
 namespace snowflk::sim {
 
-/// Runs a world of these options. Returns the promise that it broke, as a sentence; empty: none.
+/// Runs a world with these options. Returns the violation message, or an empty string.
 using Judge = std::function<std::string(const WorldOptions& options)>;
 
-/// So many worlds a property, in the usual suite.
+/// The number of generated worlds per property in the default suite.
 inline constexpr int kWorldCases = 300;
 
 /// Fails the test case if `judge` finds anything wrong in one of `cases` generated worlds. `name`:
@@ -28,8 +28,8 @@ void check_worlds(const std::string& sentence, const std::string& name, int case
 /// How long a world continues to run after its faults are over.
 inline constexpr Duration kCalm = seconds(2);
 
-/// Runs a world through its faults and `kCalm` of healing, and shows every step of a node to
-/// `check`. Returns the first thing that this check finds.
+/// Runs a world through its fault phase and `kCalm` of recovery, passing every node step to
+/// `check`. Returns the first violation.
 template <class Check>
 std::string watched_by(const WorldOptions& options, Check check) {
   World world{options};

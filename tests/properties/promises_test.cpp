@@ -1,5 +1,5 @@
-// What the store promises beyond Figure 3, over generated worlds: to its clients, to its peers, and
-// that it converges once the faults are over.
+// Guarantees beyond Figure 3, over generated worlds: to clients, to peers, and convergence once the
+// faults stop.
 #include "sim/check/clients/committed_log.hpp"
 #include "sim/check/clients/log_order.hpp"
 #include "sim/check/clients/plain_run.hpp"
@@ -48,7 +48,7 @@ TEST_CASE("Acknowledged writes survive, and the log explains every reply") {
 }
 
 TEST_CASE("One order of all operations explains every reply and respects real time") {
-  // A search that reaches its limit has no verdict. The witness above judges every history.
+  // A search that hits its limit is inconclusive. The log-order check above covers every history.
   constexpr LinearLimits kLimits{.steps_max = 500'000, .memo_slots_max = 1ULL << 18};
   check_worlds("client histories are linearizable", "linearizability", kWorldCases,
                [&](const WorldOptions& options) {

@@ -79,7 +79,7 @@ std::string check_repeats(const std::string& name) {
   CHECK(between(again.text, "counterexample: ", "\n") ==
         between(first.text, "counterexample: ", "\n"));
   CHECK_FALSE(between(again.text, "counterexample: ", "\n").empty());
-  // It repeats the case itself and does not search for it.
+  // The command replays the failing case directly, without searching.
   CHECK(again.text.find("after 1 tests") != std::string::npos);
   return first.text;
 }
@@ -123,7 +123,7 @@ TEST_CASE("a property of worlds that fails leaves the smallest world as a scenar
   const std::string file = between(said, "tools/snowflk sim run ", "\n");
   REQUIRE(std::filesystem::exists(file));
 
-  // Does what the command does with the file, and finds the same leader at the same time.
+  // Running the saved scenario, as the CLI would, finds the same leader at the same time.
   const Ended cat = run_in_shell("cat '" + file + "'");
   const auto scenario = scenario::parse(cat.text);
   REQUIRE(scenario.has_value());

@@ -1,5 +1,5 @@
-// The generated worlds of snowflk/rapidcheck.hpp as options, for properties that look into the
-// simulator. judged.hpp says how such a world is run and judged.
+// Generates the worlds of snowflk/rapidcheck.hpp as `WorldOptions`, for properties that inspect
+// simulator internals. See judged.hpp for how they are run and checked.
 #pragma once
 
 #include <rapidcheck.h>

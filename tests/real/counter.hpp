@@ -1,5 +1,4 @@
-// The clients' port over the loopback, with a core that only records requests. The test answers
-// them.
+// A client port on loopback, backed by a fake core that records requests for the test to answer.
 #pragma once
 
 #include <memory>
@@ -72,7 +71,7 @@ struct Counter {
     clients->reply(
         {.client = core.requests[i].client, .request = core.requests[i].request, .reply = reply});
   }
-  /// Asks for INFO on a connection of its own, and returns whether it has `line`.
+  /// Asks for INFO on its own connection, and returns whether it has `line`.
   bool info(const std::string& line) {
     Plain client{port()};
     client.send("INFO stats\r\nQUIT\r\n");
@@ -95,7 +94,7 @@ struct Counter {
   bool closes(Plain& plain) {
     return turn_until([&] { turn(); }, [&] { return plain.receive(); });
   }
-  /// Gives the clients some more turns, in which nothing should happen.
+  /// Runs a few more event loop iterations, in which nothing should happen.
   void idle() {
     for (int i = 0; i < 20; ++i) turn();
   }

@@ -1,4 +1,4 @@
-// Helpers for tests of sockets: a free port, a plain connection, and a core that only records.
+// Helpers for socket tests: a free port, a raw connection, and a fake core.
 #pragma once
 
 #include <arpa/inet.h>
@@ -43,7 +43,7 @@ inline u16 free_port() {
   }
 }
 
-/// A new directory. The destructor removes it.
+/// A temporary directory. The destructor removes it.
 class Scratch {
  public:
   Scratch() : Scratch(std::filesystem::temp_directory_path()) {}
@@ -59,7 +59,7 @@ class Scratch {
   std::string path_;
 };
 
-/// A connection without any protocol, for clients and strangers.
+/// A raw TCP connection.
 class Plain {
  public:
   explicit Plain(u16 port) : fd_(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)) {
@@ -97,7 +97,7 @@ class Plain {
   Fd fd_;
 };
 
-/// Records what the core would be told.
+/// A fake core that records its inputs.
 class Listener final : public StepTarget {
  public:
   struct Request {

@@ -1,10 +1,9 @@
-// How many cases a test tries in this build.
+// Scales the number of test iterations to the build.
 #pragma once
 
 namespace snowflk::testing {
 
-/// How many cases a test with a loop of its own tries: `usual`, or `most` if LONG_TESTS is set, or
-/// `few` in builds with sanitizers.
+/// Returns `most` if LONG_TESTS is set, `few` in sanitizer builds, and `usual` otherwise.
 unsigned cases_of(unsigned few, unsigned usual, unsigned most);
 
 }  // namespace snowflk::testing

@@ -1,4 +1,4 @@
-// Keys with chosen hashes, as a client that knows the cluster id can compute them.
+// Constructs keys with chosen hashes, as any client that knows the cluster ID could.
 #pragma once
 
 #include <array>

@@ -1,9 +1,9 @@
-// A disk that can lose power. Cache and platter are separate, for each unit and also for directory
-// entries.
+// An in-memory disk that simulates power loss. It tracks cached and durable contents separately,
+// for each sector-sized unit and for directory entries.
 //
-// Operations wait in their lanes until the test lets them through, one by one. After a power cut,
-// each unsynced unit is either old or new, and a prefix of the unsynced directory changes has
-// survived.
+// Operations wait in their I/O queues (lanes) until the test executes them one at a time. After a
+// power cut, each unsynced unit holds either its old or its new contents, and a prefix of the
+// unsynced directory changes survives.
 #pragma once
 
 #include <algorithm>
@@ -55,16 +55,16 @@ class CrashDisk {
   [[nodiscard]] const bitcask::DiskOp& next(bitcask::Lane lane) const {
     return lanes_[static_cast<unsigned>(lane)].front().op;
   }
-  /// Does the lane's next operation and returns its sequence.
+  /// Executes the lane's next operation and returns its sequence number.
   u64 let_through(bitcask::Lane lane) {
     const Pending pending = take(lane);
     apply(pending);
     return pending.op.sequence;
   }
-  /// Removes the lane's next operation without doing it, so that it can be refused.
+  /// Dequeues the lane's next operation without executing it, so that the test can fail it.
   u64 refuse(bitcask::Lane lane) { return take(lane).op.sequence; }
-  /// A sync fails and leaves its pages clean: they read as before, but no later sync writes them,
-  /// unless they are written to again.
+  /// Fails a sync and marks its pages clean. They stay readable from the cache, but no later sync
+  /// persists them unless they are rewritten.
   u64 fail_sync(bitcask::Lane lane) {
     const Pending pending = take(lane);
     if (const auto* sync = std::get_if<bitcask::Sync>(&pending.op.action)) {
@@ -89,11 +89,11 @@ class CrashDisk {
     return found;
   }
 
-  /// The process dies: operations that have not begun are lost, and the cache stays.
+  /// Simulates a process crash: queued operations are lost, and the page cache survives.
   void process_crash() {
     for (auto& lane : lanes_) lane.clear();
   }
-  /// The power fails. The operations that had begun may be partly done.
+  /// Simulates power loss. In-flight operations may take partial effect.
   void power_cut(Prng& prng) {
     for (auto& lane : lanes_) {
       if (!lane.empty() && prng.chance({1, 2})) apply(lane.front());
@@ -103,7 +103,7 @@ class CrashDisk {
     for (std::size_t i = 0; i < kept; ++i) rename_in(durable_names_, unsynced_names_[i]);
     unsynced_names_.clear();
     names_ = durable_names_;
-    // Three styles: all units old, all new, or each one drawn.
+    // Unsynced units are all lost (0), all kept (1), or kept at random (otherwise).
     const u64 style = prng.below(4);
     for (Inode& inode : inodes_) {
       cut(inode, style, prng);
@@ -112,7 +112,7 @@ class CrashDisk {
     }
   }
 
-  // ---- A chosen power cut: begin(), then cut() -------------------------------------------------
+  // ---- Scripted power cuts: call begin(), then cut() ----
 
   /// Begins the lane's next operation. After a power cut it may be done, partly or wholly.
   void begin(bitcask::Lane lane) { apply(lanes_[static_cast<unsigned>(lane)].front()); }
@@ -123,8 +123,8 @@ class CrashDisk {
     return count;
   }
   [[nodiscard]] std::size_t unsynced_names() const { return unsynced_names_.size(); }
-  /// The power fails. Of the unsynced changes, unit `i` survives if keeps_unit(i), and so do the
-  /// first `names` changes of names.
+  /// Simulates power loss. Unsynced unit `i` survives if keeps_unit(i), and so do the first `names`
+  /// unsynced directory changes.
   template <class KeepsUnit>
   void cut(std::size_t names, KeepsUnit&& keeps_unit) {
     process_crash();
@@ -142,7 +142,7 @@ class CrashDisk {
     }
   }
 
-  /// A hash of the files, and of what a power cut may do to them.
+  /// Hashes the file contents and the set of unsynced changes.
   [[nodiscard]] u64 digest() {
     u64 hash = unsynced_names_.size();
     for (const NameChange& change : unsynced_names_) {
@@ -156,7 +156,7 @@ class CrashDisk {
     }
     return hash;
   }
-  /// What a driver reads before it starts a node: see node::Booted.
+  /// Both directory ID files, which a driver reads before it starts a node. See `node::Booted`.
   [[nodiscard]] FileBytes ids() const {
     FileBytes both;
     for (u64 number = 0; number < bitcask::kIdsFiles; ++number) {
@@ -180,7 +180,7 @@ class CrashDisk {
   struct Inode {
     FileBytes platter;
     FileBytes cache;
-    std::set<u64> lost;  // clean units that are not on the platter
+    std::set<u64> lost;  // units that a failed sync marked clean without persisting them
 
     template <class Visit>
     void for_each_dirty(Visit&& visit) {
@@ -209,8 +209,8 @@ class CrashDisk {
     bitcask::DiskOp op;
     FileBytes bytes;
   };
-  // A name now points to an inode, or to none. `removed`: another name that disappears with this
-  // change.
+  // A directory change: `file` now points to `inode`, or is unlinked. For a rename, `removed` is
+  // the old name.
   struct NameChange {
     FileId file;
     std::optional<std::size_t> inode;

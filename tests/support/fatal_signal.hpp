@@ -11,7 +11,7 @@
 
 namespace snowflk {
 
-/// Runs `body` in a child process and returns the signal that ended it; 0 if it left by itself.
+/// Runs `body` in a child process. Returns the signal that killed it, or 0 if it exited.
 template <typename Body>
 int signal_that_ends(Body body) {
   const pid_t child = ::fork();

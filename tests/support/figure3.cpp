@@ -100,8 +100,8 @@ bool Figure3::state_machine_safety(const RaftCluster& cluster) {
   });
 }
 
-/// The leader has counted by its latest configuration, which may come after the entry. In the same
-/// step it may have appended the next one.
+/// The leader counted replicas under its latest configuration, which may be newer than the entry.
+/// It may also have appended the next configuration in the same step.
 bool Figure3::stored_on_majority(const RaftCluster& cluster, const raft::Log& log, LogIndex index) {
   const auto holds = [&](const raft::Member& member) {
     const auto& entries = cluster.stored(member.id).entries;

@@ -1,4 +1,4 @@
-// Figure 3 of the paper: what Raft guarantees "at all times", as checks of a RaftCluster.
+// Checks the safety properties of Figure 3 of the Raft paper on a `RaftCluster`.
 //
 // There is one more property than in the figure: a committed entry is stored on a majority, so that
 // no crash can undo the commit.
@@ -27,7 +27,7 @@ class Figure3 {
  private:
   struct Committed {
     raft::EntryInfo entry;
-    Term in_term;  // of the server that committed it first
+    Term in_term;  // the term of the server that committed it first
   };
 
   [[nodiscard]] bool election_safety(const RaftCluster& cluster);

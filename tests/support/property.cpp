@@ -57,7 +57,7 @@ void run_property(const std::string& sentence, const rc::detail::Property& prope
   INFO(text.str());
   if (result.is<rc::detail::FailureResult>()) {
     const auto& failure = result.get<rc::detail::FailureResult>();
-    // Catch2 would break this line.
+    // Bypass Catch2, which would wrap the command line.
     std::cerr << "to repeat it: " << command_that_repeats(sentence, failure.reproduce) << "\n";
     if (hint) std::cerr << hint() << "\n";
   }

@@ -1,4 +1,4 @@
-// Does the work of a wire and a disk for Raft, and nothing else. See raft_cluster.hpp.
+// A minimal network and disk for Raft tests. See raft_cluster.hpp.
 #include "tests/support/raft_cluster.hpp"
 
 #include <algorithm>
@@ -243,7 +243,7 @@ void RaftCluster::release(NodeId id) {
   }
 }
 
-/// A message carries the entries that the log has now. They cannot change before it is sent.
+/// Attaches the entries at send time. They cannot have changed since the message was created.
 void RaftCluster::send(NodeId from, const raft::Outgoing& outgoing) {
   Envelope envelope{.from = from, .to = outgoing.to, .message = outgoing.message, .entries = {}};
   if (const auto* append = as<raft::AppendEntries>(envelope)) {

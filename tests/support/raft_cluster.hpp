@@ -1,5 +1,5 @@
-// Several Raft values, each with a wire and a disk, moved by hand: nothing happens unless the test
-// asks for it. There is no node, no storage and no simulator.
+// A manually scheduled cluster of Raft instances with a fake network and fake disks. Nothing
+// happens unless the test asks for it. It does not use the node, storage or simulator code.
 //
 // A message stays on the wire until it is delivered or dropped. A change of stored state is a
 // write, and messages behind Gate::durable wait until all earlier writes are durable. With fast
@@ -29,7 +29,7 @@ struct Envelope {
   std::vector<raft::Configuration> configurations{};
 };
 
-/// The message by its arguments in Figure 2.
+/// Builds an AppendEntries message from the arguments listed in Figure 2.
 inline raft::AppendEntries append_entries(u64 term, u64 prev_log_index, u64 prev_log_term,
                                           u32 entry_count = 0, u64 leader_commit = 0) {
   return {.term = Term{term},
@@ -51,7 +51,7 @@ std::vector<raft::EntryInfo> log_of(const std::vector<u64>& terms);
 /// The terms of a log, in the same form.
 std::vector<u64> terms_of(const raft::Log& log);
 
-/// A configuration that is not joint, from the numbers of its members.
+/// Builds a non-joint configuration from node IDs.
 raft::Configuration configuration_of(const std::vector<u32>& voters,
                                      const std::vector<u32>& learners = {});
 
@@ -62,31 +62,31 @@ const M* as(const Envelope& envelope) {
 
 class RaftCluster {
  public:
-  /// Starts servers 1 to `count` with nothing stored. Sets self and voters in `options`. The last
-  /// `newcomers` of them are no members at first.
+  /// Starts servers 1 to `count` with empty storage, overriding self and voters in `options`. The
+  /// last `newcomers` servers are not in the initial configuration.
   explicit RaftCluster(u32 count, const raft::Options& options = {}, u32 newcomers = 0);
 
   // The servers.
   [[nodiscard]] const std::vector<NodeId>& ids() const { return ids_; }
-  /// Those of the configuration at index 0.
+  /// The voters of the initial configuration.
   [[nodiscard]] const std::vector<NodeId>& voters() const { return options_.voters; }
   [[nodiscard]] bool is_up(NodeId id) const { return at(id).raft.has_value(); }
   /// REQUIRES: is_up(id).
   [[nodiscard]] const raft::Raft& server(NodeId id) const { return *at(id).raft; }
-  /// The same, for calls that have no output.
+  /// Mutable access to a server, for calls that produce no output.
   [[nodiscard]] raft::Raft& settings(NodeId id) { return *at(id).raft; }
   [[nodiscard]] const Stored& stored(NodeId id) const { return at(id).stored; }
-  /// The leader of the highest term; nobody: there is none.
+  /// The leader with the highest term, or the null ID if there is none.
   [[nodiscard]] NodeId leader() const;
-  /// Starts `id` again with this stored state, as the beginning of a test.
+  /// Restarts `id` from the given persistent state, to set up a test.
   void start(NodeId id, Stored stored, LogIndex commit_index = LogIndex{});
 
   // Time. All servers share one clock.
   [[nodiscard]] Instant now() const { return now_; }
   void advance(Duration span) { now_ = now_ + span; }
-  /// Moves the clock forward to the deadline of `id`, if it is later, and only tells `id`.
+  /// Advances the clock to the timer deadline of `id`, if necessary, and fires only that timer.
   void time_out(NodeId id);
-  /// Lets time pass: deadlines pass in their order, and all messages are delivered at once.
+  /// Advances time, firing timers in order and delivering messages instantly.
   void run(Duration span);
 
   // Requests to one server.
@@ -102,7 +102,7 @@ class RaftCluster {
                const std::vector<raft::EntryInfo>& entries = {},
                const std::vector<raft::Configuration>& configurations = {});
 
-  // The wire. Positions are in the order of sending.
+  // In-flight messages, in send order.
   std::vector<Envelope> wire;
   /// Takes the message from the wire; it is lost if the link is cut or the server is down.
   void deliver(std::size_t position);
@@ -113,7 +113,7 @@ class RaftCluster {
   void deliver_round();
   /// Finishes writes and delivers messages until there are none left.
   void settle();
-  /// The last message of type M from `from` to `to` on the wire; null: there is none.
+  /// The last message of type M from `from` to `to` on the wire, or null if none.
   template <class M>
   [[nodiscard]] const M* last(NodeId from, NodeId to) const {
     for (auto it = wire.rbegin(); it != wire.rend(); ++it) {
@@ -136,7 +136,7 @@ class RaftCluster {
   [[nodiscard]] std::size_t writes_under_way(NodeId id) const { return at(id).writes.size(); }
   void finish_write(NodeId id);   // the oldest; REQUIRES: there is one
   void finish_writes(NodeId id);  // all
-  /// Loses the memory, the unfinished writes, and the messages that waited for them.
+  /// Discards volatile state, in-flight writes, and the messages that were waiting for them.
   void crash(NodeId id);
   void restart(NodeId id, LogIndex commit_index = LogIndex{}) {
     start(id, stored(id), commit_index);
@@ -150,7 +150,7 @@ class RaftCluster {
 
  private:
   struct Held {
-    u64 after_write = 0;  // leaves when this many writes are durable
+    u64 after_write = 0;  // sent once this many writes are durable
     raft::Outgoing outgoing;
   };
   struct Server {

@@ -6,7 +6,7 @@
 namespace snowflk::testing {
 namespace {
 
-/// Each action is a range of the numbers below 100: first those on the wire, then those on servers.
+/// Upper bounds of each action's range in [0, 100): network actions first, then server actions.
 constexpr u64 kDeliver = 52;
 constexpr u64 kDuplicate = 56;
 constexpr u64 kDrop = 62;
@@ -43,7 +43,7 @@ void RaftWalk::operate(u64 choice) {
   const u64 action = choice % 8;
   const u64 draw = choice / 8;
   if (action < 3) return calm(draw % 40);
-  // A leader that is deposed, and does not know it yet, also gets its turn.
+  // Include deposed leaders that have not noticed yet.
   const auto leads = [&](NodeId id) {
     return cluster_.is_up(id) && cluster_.server(id).role() == raft::Role::leader;
   };
@@ -58,7 +58,7 @@ void RaftWalk::operate(u64 choice) {
   observe();
 }
 
-/// Each server that `draw` names goes one step on its way: newcomer, learner, voter, removed.
+/// Moves each server selected by `draw` to its next stage: non-member, learner, voter, removed.
 void RaftWalk::change(NodeId leader, u64 draw) {
   const raft::Configuration now = cluster_.server(leader).configuration();
   std::vector<raft::Member> members;
@@ -122,8 +122,8 @@ void RaftWalk::on_server(u64 action, NodeId id, u64 draw) {
   }
 }
 
-/// A stored batch also contains the commit index that was known then. So a restarted server knows
-/// the commit as far as it has stored the entries.
+/// Real storage persists the commit index with each batch, so a restarted server keeps its commit
+/// index as far as its entries are durable.
 void RaftWalk::crash(NodeId id) {
   const raft::Raft& server = cluster_.server(id);
   const auto& stored = cluster_.stored(id).entries;
@@ -154,7 +154,7 @@ void RaftWalk::check_reads(NodeId id) {
     if (!outcome.confirmed) continue;
     answered_[outcome.read.value] = true;
     const auto asked = asked_.find(outcome.read.value);
-    if (asked == asked_.end()) continue;  // answered within the call that asked
+    if (asked == asked_.end()) continue;  // answered synchronously
     expect(outcome.index.value >= asked->second, "a read sees what was committed before it");
   }
 }

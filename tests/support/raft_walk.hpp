@@ -1,7 +1,6 @@
-// Walks a RaftCluster through everything that may happen to it: messages that arrive in any order,
-// twice or never, slow writes, crashes that lose what is not durable, links that are cut in one
-// direction, and timeouts; if the test wants, also changes of the members and transfers. After
-// every step it checks Figure 3 and all answered reads.
+// A random walk over a `RaftCluster`: reordered, duplicated and lost messages, slow writes,
+// crashes, one-way partitions, timeouts, and optionally membership changes and leadership
+// transfers. After every step it checks the Figure 3 properties and all answered reads.
 #pragma once
 
 #include <map>
@@ -16,9 +15,9 @@ class RaftWalk {
  public:
   explicit RaftWalk(u32 servers, const raft::Options& options = {}, u32 newcomers = 0);
 
-  /// Makes one thing happen, depending on `choice` and on what is possible now.
+  /// Performs one of the currently possible actions, selected by `choice`.
   void step(u64 choice);
-  /// The same, but the thing is a change, a transfer, or a short time without faults.
+  /// Performs a membership change or a leadership transfer, or runs briefly without faults.
   void operate(u64 choice);
   /// Ends all faults: every server is up, and nothing is lost any more. Within a limited time there
   /// must be one leader, equal logs, a new entry that all members have committed, and a read that

@@ -1,4 +1,4 @@
-// A store on a disk that can crash, moved by hand: open, change, let operations through, crash.
+// A test harness that drives a store on a `CrashDisk`, one disk operation at a time.
 #pragma once
 
 #include <functional>
@@ -37,7 +37,7 @@ class StoreRig {
     collect();
   }
 
-  /// Starts a new incarnation on the same disk.
+  /// Simulates a process crash and reopens the store on the same disk.
   void reopen() {
     disk.process_crash();
     CrashDisk kept = std::move(disk);
@@ -54,14 +54,14 @@ class StoreRig {
     collect();
     store.check_invariants();
   }
-  /// Lets the next operation of `lane` through and tells the store.
+  /// Executes the next operation of `lane` and reports its completion to the store.
   bool step(bitcask::Lane lane) {
     if (disk.idle(lane)) return false;
     store.on_done(lane, disk.let_through(lane), output());
     flush();
     return true;
   }
-  /// Does all requested operations, and all that follow from them.
+  /// Executes disk operations until the store is idle.
   void settle() {
     flush();
     while (step(bitcask::Lane::log) || step(bitcask::Lane::background)) {
@@ -72,7 +72,7 @@ class StoreRig {
     return store.append(store.last_index().next(), Term{term}, kind, WallTime{1000},
                         as_bytes(payload));
   }
-  /// Reads like a node: from memory, or else from the disk with a check.
+  /// Reads a payload as a node does: from memory, or else from disk with checksum verification.
   std::optional<std::string> payload(LogIndex index) {
     if (const auto held = store.payload(index)) return std::string(as_text(*held));
     store.read_payload(index, output());
@@ -91,7 +91,7 @@ class StoreRig {
   Instant now{1};
   LogIndex commit;
   Fails fails;
-  unsigned failed = 0;  // reads
+  unsigned failed = 0;  // number of injected read failures
 
  private:
   void collect() {

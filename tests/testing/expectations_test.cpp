@@ -1,4 +1,4 @@
-// Scenarios expect answers that are lists and structs, and fields of the state.
+// Scenario expectations on list and struct replies, and on state fields.
 #include "sim/scenario/run/run.hpp"
 #include "tests/catch.hpp"
 #include "tests/testing/types.hpp"

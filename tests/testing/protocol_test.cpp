@@ -19,7 +19,7 @@ using protocol::Host;
 struct Solo {
   static constexpr std::array messages{"hello"};
   using Slip = void (*)(Solo&, Host&);
-  static inline Slip slip = nullptr;  // It follows each proposal.
+  static inline Slip slip = nullptr;  // Injected misbehaviour, called after each proposal.
 
   Solo(Host& host, const protocol::Stored& stored)
       : state{.term = stored.term, .vote = stored.vote, .last_index = stored.log.size()},
@@ -57,7 +57,7 @@ constexpr const char* kSoloWorld = R"({"story": "One server crashes.", "nodes": 
   "disk": {"sync_mean": "50ms"}, "faults": {"machine_crash_every": "500ms", "down_mean": "10ms"},
   "workload": {"clients": 2, "operations": 30, "think_mean": "100ms"}})";
 
-/// The verdict, the property and the sentence.
+/// Returns the verdict, the property name and the violation message.
 std::string outcome_with(Solo::Slip slip) {
   Solo::slip = slip;
   const SimResult result =

@@ -203,7 +203,7 @@ struct Ack {
 struct Jobs {
   using commands = Commands<Add, Guess, Ack>;
   std::vector<std::uint64_t> open;
-  bool check = false;  // A member of this name need not be the function.
+  bool check = false;  // A data member named `check` must not be mistaken for the hook.
   void apply(const Add&, const Context& context) { open.push_back(context.index * 1000); }
   void apply(const Guess& guess) { apply(Ack{guess.job}); }
   void apply(const Ack& ack) {
@@ -229,7 +229,7 @@ TEST_CASE("commands that are drawn from the state fit it, and the result counts 
 
 }  // namespace
 
-// Other members of the name check() are left alone.
+// check() methods with other signatures are ignored.
 struct ReturnsBool {
   [[nodiscard]] bool check() const;
 };

@@ -33,7 +33,8 @@ struct Shelf {
 
 enum class Flaw : std::uint8_t { none, throws, aborts };
 
-/// With a flaw, a move to the same shelf makes boxes. The flaw says what check() does then.
+/// In the buggy variants, a move to the same shelf creates boxes. `kFlaw` selects how check()
+/// reacts.
 template <Flaw kFlaw>
 struct Depot {
   using commands = Commands<Put, Move, Shelves, Look>;

@@ -23,7 +23,7 @@ TEST_CASE("simulate() finds a wrong migration, and shrinks it to one command") {
   CHECK(simulate<till::V1, till::V2>({.seeds = {1, 3}, .scenario = result.scenario}));
 }
 
-/// Version 3 changes nothing, and has the rule of version 2.
+/// Version 3 has the same state and behaviour as version 2.
 template <class Older>
 struct Later {
   static constexpr Version version{3};  // NOLINT(readability-identifier-naming)

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# No check falls between the steps of .ci/run: a change selects its sources and tests, and each long
-# test has a step.
+# Checks that .ci/run has no gaps: a change selects the affected sources and tests, and every long
+# test belongs to a step.
 #
 # usage: ci.sh BUILD
 #
-# Exit: 0 all holds, 1 something does not.
+# Exit: 0 pass, 1 fail.
 set -eu
 build=$(readlink -f "${1:?usage: ci.sh BUILD}")
 top=$(cd "$(dirname "$(readlink -f "$0")")/../.." && pwd)
@@ -27,7 +27,7 @@ git init -q -b main
 git add .
 git -c user.name=test -c user.email=test@localhost -c commit.gpgsign=false commit -qm all
 
-selects() {  # selects FILE SOURCES TESTS: a change of FILE does
+selects() {  # selects FILE SOURCES TESTS: checks what a change to FILE selects
   echo >>"$1"
   diff <(.ci/changed sources HEAD | paste -sd ' ') <(echo "$2")
   diff <(.ci/changed tests HEAD | paste -sd ' ') <(echo "$3")

@@ -79,7 +79,7 @@ inline Ran snowflk(const Scratch& scratch, const std::string& arguments,
   return run_program(scratch, SNOWFLK_BINARY_DIR "/bin/snowflk", arguments, rest);
 }
 
-/// Checks that `arguments` are refused with exit code 1 and one line that contains `why`.
+/// Checks that `arguments` are rejected with exit code 1 and one line that contains `why`.
 inline void check_refused(const Scratch& scratch, const std::string& arguments,
                           const std::string& why) {
   CAPTURE(arguments);

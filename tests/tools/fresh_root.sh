@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# Installs the packages in a new root of this machine's release, uses them, and purges them.
+# Installs, uses and purges the packages in a fresh chroot of this machine's OS release.
 #
 # usage: fresh_root.sh PACKAGES
 #   PACKAGES   the directory that tools/package has filled
 #
 # It needs root, and `tools/setup fresh-root`.
 #
-# Exit: 0 all of it works, 1 something does not.
+# Exit: 0 pass, 1 fail.
 set -euo pipefail
 packages=$(readlink -f "${1:?usage: fresh_root.sh PACKAGES}")
 # shellcheck source=tests/tools/new_root.sh
@@ -36,7 +36,7 @@ show 'test -s /etc/snowflk/node.yml; ! dpkg -S /etc/snowflk/node.yml'
 install 'man-db systemd'
 show 'man snowflk | sed -n 1,8p'
 show 'man -w snowflk-sim-campaign-run'
-# It only warns of an unknown setting, so it must print nothing.
+# systemd-analyze only warns about unknown settings, so require empty output.
 show 'systemd-analyze verify snowflk.service snowflk-bootstrap.service 2>&1 | diff /dev/null -'
 show 'systemd-analyze security --offline=true --threshold=20 snowflk.service | tail -n 1'
 
@@ -47,7 +47,7 @@ show 'g++ -o counter /usr/share/doc/snowflk/examples/counter.cpp \
 show './counter sim swarm --seeds 1..2 | tail -n 1'
 
 # No systemd runs in the root, so this does what the service would do. The ports of the sample
-# configuration may be in use on the machine, so the node gets a network of its own.
+# configuration may be in use on the machine, so the node gets its own network.
 inside 'install -d -o snowflk -g snowflk -m 700 /var/lib/snowflk'
 echo '$ snowflk serve --config /etc/snowflk/node.yml --bootstrap'
 quietly unshare --net sh -c 'ip link set lo up && exec "$@"' - chroot --userspec=snowflk "$root" \

@@ -1,4 +1,4 @@
-// The help of every command is complete and true, also in a program with a user's type.
+// The help of every command is complete and true, also in a program with a user type.
 #include <algorithm>
 #include <iterator>
 #include <sstream>

@@ -4,7 +4,7 @@
 # usage: installed.sh BUILD
 #   BUILD   where snowflk was built
 #
-# Exit: 0 all of it works, 1 something does not, 77 zsh or fish is missing.
+# Exit: 0 pass, 1 fail, 77 zsh or fish is missing.
 # shellcheck disable=SC2016  # Other shells expand these words.
 set -eu
 build=$(readlink -f "${1:?usage: installed.sh BUILD}")
@@ -14,7 +14,7 @@ trap 'echo "line $LINENO fails: $BASH_COMMAND" >&2; exit 1' ERR
 cd "$work"
 install_to() { cmake --install "$build" --component program --prefix "$1" >/dev/null; }
 
-# A prefix of the user's own has everything, and an edited configuration stays.
+# A custom prefix gets all files, and reinstalling preserves an edited configuration.
 own="$work/own prefix"
 install_to 'own prefix'
 grep -qF "\"$own/bin/snowflk\" serve --config \"$own/etc/snowflk/node.yml\"" \

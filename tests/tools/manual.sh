@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# The tables of the manual name what the code has, no more and no less, and its links resolve.
-# The verbs of scenarios need no check here: their tables are made from the parser's own.
+# Checks that the manual's tables match the code exactly, and that its links resolve. The tables of
+# scenario commands are generated from the parser, so they need no check here.
 #
 # usage: manual.sh SNOWFLK
 #
-# Exit: 0 all holds, 1 something does not.
+# Exit: 0 pass, 1 fail.
 # shellcheck disable=SC2016  # The backticks in patterns are those of Markdown.
 set -u
 export LC_ALL=C
@@ -26,8 +26,8 @@ column() {  # column PAGE HEAD N: column N of each table whose first line begins
 
 quoted() { grep -oP '`[^`]+`' | tr -d '`'; }
 
-# These are the ways in which a check names its property. Another way needs a pattern here, and a
-# new property needs a row in sim/base/properties.hpp.
+# Patterns for the ways in which checkers name a property. A new way needs a pattern here, and a new
+# property needs a row in sim/base/properties.hpp.
 reported_properties() {
   local before='(property|Differ) =|ViolationKind::\w+,'
   before+='|(costs_time|violation_in|broken_rule)\(\s*view,'
@@ -106,7 +106,7 @@ links() {
   done
 }
 
-# A decision may be named by its number alone. The paths in the two excluded places are test data.
+# A decision record may be cited by number alone. The two excluded locations hold test data.
 named_paths() {
   local file path
   grep -roIP '(?<![\w/-])(\.\./)*\Kdocs/[\w./#-]*\w' --exclude-dir=node_modules \

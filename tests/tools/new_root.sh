@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Makes $root, a new root of this machine's release, for the script that includes this file.
+# Sourced by other scripts. Creates $root, a fresh chroot of this machine's OS release.
 # $MIRROR replaces the default mirror of debootstrap.
 [ "$(id -u)" = 0 ] || { echo "${0##*/}: debootstrap needs root" >&2; exit 1; }
 work=$(mktemp -d)

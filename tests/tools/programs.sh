@@ -2,12 +2,12 @@
 # `tools/setup test` installs each program that a test starts, unless every Debian has it. A
 # developer's machine has more programs, so no other test would notice that one is missing.
 #
-# It reads the commands of the scripts, and the texts that other tests hand to a process. The step
-# `readme` of .ci/run also finds what those programs start in turn.
+# It scans the commands in test scripts, and the strings that other tests execute. The `readme` step
+# of .ci/run also catches indirect dependencies.
 #
 # usage: programs.sh
 #
-# Exit: 0 it does, 1 it does not, 77 this machine has no dpkg.
+# Exit: 0 pass, 1 fail, 77 this machine has no dpkg.
 set -eu
 export LC_ALL=C PATH=$PATH:/usr/sbin
 command -v dpkg-query >/dev/null || exit 77
@@ -50,5 +50,5 @@ findings=$({
 started_by_script tests/tools/campaign/slurm_campaign.sh | not_installed_by long)
 [ -z "$findings" ] || { echo "$findings"; exit 1; }
 
-# The control: a smaller group lacks what this test starts.
+# Negative control: the smaller `build` package group must be reported as insufficient.
 started_by_script tests/clients/everyday.sh | not_installed_by build | grep -q 'redis-server$'

@@ -1,21 +1,21 @@
 #!/usr/bin/env bash
-# Runs the README's first two commands on the last commit, in a new root of this machine's release.
+# Runs the README's first two commands on the last commit, in a fresh chroot of this OS release.
 # No test may be skipped there but those that need TLC or conda-forge.
 #
 # usage: readme_in_fresh_root.sh
 #
 # It needs root, and `tools/setup fresh-root`.
 #
-# Exit: 0 both commands pass, 1 one does not.
+# Exit: 0 pass, 1 fail.
 set -euo pipefail
 top=$(cd "$(dirname "$(readlink -f "$0")")/../.." && pwd)
 # shellcheck source=tests/tools/new_root.sh
 . "$top/tests/tools/new_root.sh"
 
 git clone -q --no-hardlinks "$top" "$root/tmp/snowflk"
-printf '#!/bin/sh\nexit 101\n' >"$root/usr/sbin/policy-rc.d"  # A package starts no service.
+printf '#!/bin/sh\nexit 101\n' >"$root/usr/sbin/policy-rc.d"  # Keep services from starting.
 chmod +x "$root/usr/sbin/policy-rc.d"
-# npm trusts the authorities that this machine trusts.
+# Make npm trust the host's CA certificates.
 cp /etc/ssl/certs/ca-certificates.crt "$root/root/authorities.crt"
 echo cafile=/root/authorities.crt >"$root/root/.npmrc"
 

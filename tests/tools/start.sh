@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# What a start leaves out changes nothing: the commands that snowflk_runner lacks, those that the
-# command line does not name, and OpenSSL.
+# Startup optimizations must not change behaviour: the reduced snowflk_runner binary, registering
+# only the requested subcommand, and loading OpenSSL lazily.
 #
 # usage: start.sh SNOWFLK RUNNER
 #
-# Exit: 0 all holds, 1 something does not.
+# Exit: 0 pass, 1 fail.
 set -eu
 snowflk=$(readlink -f "${1:?usage: start.sh SNOWFLK RUNNER}")
 runner=$(readlink -f "${2:?usage: start.sh SNOWFLK RUNNER}")

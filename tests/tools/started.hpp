@@ -1,4 +1,4 @@
-// The built `snowflk` command as a process that still runs.
+// Runs the built `snowflk` command as a background process.
 #pragma once
 
 #include <fcntl.h>
@@ -30,7 +30,7 @@ class Started {
       ::close(begun[1]);
       ::close(alive[1]);
       alive_ = alive[0];
-      char nothing = 0;  // The pipe ends when the command has taken our place.
+      char nothing = 0;  // The pipe closes once the child has called exec.
       while (::read(begun[0], &nothing, 1) < 0 && errno == EINTR) {
       }
       ::close(begun[0]);
@@ -50,21 +50,20 @@ class Started {
   ~Started() { ::close(alive_); }
 
   void kill(int signal) const { ::kill(process_, signal); }
-  /// Its exit code, or 128 and the signal that ended it.
+  /// Returns the exit code, or 128 plus the number of the fatal signal.
   int wait() const {
     int status = 0;
     REQUIRE(::waitpid(process_, &status, 0) == process_);
     return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
   }
-  /// Whether the command and all its children end within this time. Each of them has the other end
-  /// of a pipe.
+  /// Whether the command and all its children exit in time, detected by EOF on an inherited pipe.
   [[nodiscard]] bool all_end_within(int milliseconds) const {
     pollfd end{.fd = alive_, .events = POLLIN, .revents = 0};
     return ::poll(&end, 1, milliseconds) == 1;
   }
 
  private:
-  /// For the child: `file` takes the place of a standard stream.
+  /// In the child, redirects a standard stream to `file`.
   static void become(int stream, int file) {
     if (file < 0 || ::dup2(file, stream) < 0) ::_exit(127);
   }

@@ -40,7 +40,7 @@ struct Refund {
 };
 struct Last {};  // the version and the index of the last command
 
-/// The state and the rules of version 2.
+/// The state and command handlers of version 2.
 template <class Older, int kFactor = 100>
 struct Till {
   static constexpr snowflk::Version version{2};  // NOLINT(readability-identifier-naming)

@@ -1,4 +1,4 @@
-// Simulated clusters whose type gets a new version.
+// Rolling upgrades of a user type in simulated clusters.
 #include "core/typed/typed_service.hpp"
 #include "sim/scenario/run/run.hpp"
 #include "sim/systems/full/node/full_node.hpp"
@@ -9,10 +9,10 @@
 namespace snowflk::sim {
 namespace {
 
-/// Runs random worlds, and counts what their upgrades meet.
+/// Runs random worlds, and counts the upgrade situations that occur.
 class Upgrades final : public scenario::Watcher {
  public:
-  /// The first violation; empty: there is none.
+  /// The first violation, or empty if none.
   template <class State>
   std::string violation_in(u64 seeds) {
     const std::unique_ptr<kv::Service> service = typed::make_service(type_of<State>());
@@ -51,11 +51,11 @@ class Upgrades final : public scenario::Watcher {
   }
   void say(const World&, std::string_view) override {}
 
-  int switched = 0;   // worlds
-  int checked = 0;    // worlds in which check() judged
+  int switched = 0;   // worlds that switched to version 2
+  int checked = 0;    // worlds in which check() ran
   int too_early = 0;  // worlds that switched before each member had run the newer program
-  int went_back = 0;  // starts of the older program after the newer one, before the switch
-  int stopped = 0;    // the older program, after it
+  int went_back = 0;  // rollbacks to the older program before the switch
+  int stopped = 0;    // exits of the older program after the switch
   int installed = 0;  // nodes that came to version 2 by a leader's snapshot
 
  private:

@@ -1,5 +1,5 @@
-// Users' types in simulated clusters: what holds passes, and what replicas could disagree about is
-// found and named.
+// User types in simulated clusters: correct ones pass, and sources of replica divergence are
+// detected and reported.
 #include <memory>
 #include <unordered_set>
 
@@ -95,10 +95,10 @@ struct Queue {
   std::int64_t read(const Get&) const { return std::ssize(texts); }
 };
 
-/// Runs the first worlds in which Queue has a small bound, and counts the pieces of states.
+/// Runs the first worlds in which Queue has a small size limit, and counts snapshot chunks.
 class SmallBounds final : public scenario::Watcher {
  public:
-  /// The property that is violated first if the nodes run `minor`; empty: none is.
+  /// The first property violated on protocol version `minor`, or an empty string.
   std::string violation_in(u32 minor, u32 generator = kGeneratorVersion) {
     scenario::Scenario random = worlds_of<Queue>();
     random.generator = generator;
@@ -141,7 +141,7 @@ struct Shared {
   std::int64_t total = 0;
   std::int64_t seen = 0;
   std::int64_t apply(const Add& add) {
-    static std::int64_t calls = 0;  // of all replicas in this process
+    static std::int64_t calls = 0;  // shared by all replicas in this process
     seen = ++calls;
     return total += add.by;
   }
@@ -162,7 +162,7 @@ struct Forgetful {
   using commands = Commands<Add, Get>;
   static constexpr auto fields() { return std::tuple{Member{"total", &Forgetful::total}}; }
   std::int64_t total = 0;
-  std::int64_t last = 0;  // is not in the list
+  std::int64_t last = 0;  // missing from the list of serialized fields
   std::int64_t apply(const Add& add) {
     total += add.by + last;
     last = 1;

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# The page of tools/viewer: the built file is that of its source, and it works in a browser.
+# Checks that the built HTML viewer matches its sources in tools/viewer, and works in a browser.
 #
 # usage: page.sh SNOWFLK
 #
-# Exit: 0 all holds, 1 something does not, 77 node or a browser is missing.
+# Exit: 0 pass, 1 fail, 77 node or a browser is missing.
 set -eu
 program=$(readlink -f "$1")
 cd "$(dirname "$(readlink -f "$0")")/../../tools/viewer"

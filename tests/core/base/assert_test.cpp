@@ -1,5 +1,4 @@
-// base/assert.hpp: an assertion that fails says so and ends the process; one that holds does
-// nothing.
+// base/assert.hpp: a failed assertion prints a message and aborts; a passing one does nothing.
 #include "core/base/assert.hpp"
 
 #include <unistd.h>

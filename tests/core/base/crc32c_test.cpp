@@ -70,7 +70,7 @@ std::vector<std::byte> noise(std::size_t size) {
   return bytes;
 }
 
-/// All implementations that this machine can run give the CRC of the tables.
+/// Every implementation that this CPU supports must match the table-based one.
 void require_agreement(Bytes bytes, u32 seed) {
   const u32 crc = crc32c_by_table(bytes, seed);
   REQUIRE(crc32c(bytes, seed) == crc);
@@ -88,7 +88,7 @@ TEST_CASE("tables, instruction and vectors agree at every length and alignment")
   }
 }
 
-// Three streams of 256 words and the word that joins them make 6152 bytes. Then new streams begin.
+// One block of three interleaved 256-word streams, plus the word that combines them, is 6152 bytes.
 TEST_CASE("tables, instruction and vectors agree where streams end and begin again") {
   const auto bytes = noise(70'000);
   Prng prng(3, 0, 0);

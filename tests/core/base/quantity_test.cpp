@@ -1,4 +1,4 @@
-// Durations as people write them, for both drivers.
+// Human-readable durations, shared by the server and the simulator.
 #include "core/base/quantity.hpp"
 
 #include "tests/catch.hpp"

@@ -1,4 +1,4 @@
-// The queue in one array: order, growth, removal, reuse.
+// The ring buffer: order, growth, removal, reuse.
 #include "core/base/ring.hpp"
 
 #include "tests/catch.hpp"
@@ -47,7 +47,7 @@ TEST_CASE("a ring keeps the order of the others when one element is erased") {
   Ring<std::size_t> ring;
   for (std::size_t value = 0; value < 10; ++value) {
     ring.push_back(value);
-    if (value < 6) ring.pop_front();  // The last four lie around the end of the array.
+    if (value < 6) ring.pop_front();  // The last four wrap around.
   }
   const std::size_t erased = GENERATE(0U, 1U, 2U, 3U);
   ring.erase(erased);

@@ -1,4 +1,4 @@
-// The recently changed keys that WATCH tells apart.
+// The set of recently changed keys that WATCH uses to detect conflicts.
 #include "core/kv/changed_keys.hpp"
 
 #include <algorithm>
@@ -41,7 +41,7 @@ TEST_CASE("changed keys switch to SipHash for hashes that were chosen with their
   const auto chosen = [&](u64 i) { return testing::unmix64(i << 32) ^ mask; };
   for (const u64 secret : {1U, 2U}) {
     ChangedKeys keys{secret};
-    keys.clear();  // It must keep the secret.
+    keys.clear();  // Must preserve the hash secret.
     for (u64 i = 1; i <= 100; ++i) keys.put({chosen(i), i});
     CHECK(keys.is_hardened() == (secret == 1));
     for (u64 i = 1; i <= 100; ++i) REQUIRE(keys.mark_of(chosen(i)) == i);

@@ -1,4 +1,4 @@
-// Deadlines, transactions and scans in one replica.
+// Key expiry, transactions and scans in one replica.
 #include <set>
 
 #include "core/kv/float_sum.hpp"
@@ -18,7 +18,7 @@ std::vector<std::string_view> split(std::string_view text, char by) {
   return parts;
 }
 
-/// It has no cache, so each value is read from the log.
+/// A replica without a cache, so every value is read from the log.
 struct Store : Replica {
   explicit Store(u64 salt = 0) : Replica{{.cache_bytes = 0, .salt = salt, .table_keys_max = 16}} {
     tick(1'000'000);

@@ -1,4 +1,4 @@
-// Compares the machine with a plain map, under random commands, cache sizes and restarts.
+// Compares the state machine with a plain map, under random commands, cache sizes and restarts.
 #include <algorithm>
 #include <map>
 #include <optional>

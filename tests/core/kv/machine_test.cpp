@@ -1,4 +1,4 @@
-// What the machine replies to each command. No reply depends on whether a value is in memory.
+// The state machine's reply to each command. No reply depends on whether a value is cached.
 
 #include "core/base/prng.hpp"
 #include "tests/core/kv/replica.hpp"

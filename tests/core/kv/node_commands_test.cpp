@@ -1,5 +1,5 @@
-// The commands that no machine carries out: from a client's words to their bytes, and their effect
-// on a replica.
+// Commands handled by the node rather than the state machine: their encoding, and their effect on a
+// replica.
 #include "core/machine/node_command.hpp"
 
 #include "core/trace/codec.hpp"
@@ -111,7 +111,7 @@ TEST_CASE("sessions and changes are unknown before minor 5") {
 }
 
 TEST_CASE("a call that is in the log twice runs once, and has one reply") {
-  Replica replica{{.cache_bytes = 0, .salt = 0}};  // so that a call must wait for its value
+  Replica replica{{.cache_bytes = 0, .salt = 0}};  // forces calls to wait for disk reads
   const std::string id = opened_at(replica);
   CHECK(applied_at(replica, {"SNOWFLK.CALL", id, "1", "SET", "n", "5"}) == "OK");
   CHECK(applied_at(replica, {"SNOWFLK.CALL", id, "2", "INCR", "n"}) == "(integer) 6");

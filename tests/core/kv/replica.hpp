@@ -14,7 +14,7 @@
 
 namespace snowflk::kv {
 
-/// A client's words as a command.
+/// Encodes a client's arguments as a command.
 inline std::vector<std::byte> command_of(const std::vector<std::string_view>& words) {
   std::vector<std::byte> out;
   const auto op = encode_command(std::span<const std::string_view>{words}, out);
@@ -70,8 +70,8 @@ class Replica {
     return shown(reply);
   }
 
-  WallTime time;  // the stamp of the next entries
-  /// Applies an empty entry so many milliseconds later.
+  WallTime time;  // the timestamp of subsequent entries
+  /// Advances the time by `ms` and applies an empty entry.
   void tick(i64 ms) {
     time.value += ms;
     replica_.skip({.index = replica_.applied().next(), .term = Term{1}, .time = time});
@@ -92,7 +92,7 @@ class Replica {
 
   [[nodiscard]] const machine::Replica& machine() const { return replica_; }
   [[nodiscard]] u64 reads() const { return reads_; }
-  /// Takes over what a restart finds on disk: the log, and where the computed values are.
+  /// Simulates a restart of `before`: copies its log and the locations of its computed values.
   void recover_from(const Replica& before) {
     log_ = before.log_;
     derived_on_disk_ = before.derived_on_disk_;

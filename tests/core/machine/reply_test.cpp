@@ -1,4 +1,4 @@
-// Replies are written as RESP, and invalid bytes are refused.
+// Replies are written as RESP, and invalid bytes are rejected.
 #include "core/machine/reply.hpp"
 
 #include "core/base/prng.hpp"

@@ -1,4 +1,4 @@
-// The table of sessions: verdicts, expiry, bounds, and its form in a snapshot.
+// The session table: duplicate detection, expiry, limits and snapshot encoding.
 #include "core/machine/sessions.hpp"
 
 #include "tests/catch.hpp"
@@ -8,7 +8,7 @@ namespace {
 
 using Verdict = Sessions::Verdict;
 
-/// Sessions, and the entries that reach them.
+/// A session table with helpers that apply log entries to it.
 struct SessionLog {
   SessionBounds bounds{.sessions = 100, .bytes = 1000, .idle_ms = 50};
   Sessions sessions{};

@@ -1,4 +1,4 @@
-// Carries out the nodes' effects in a fixed order, and moves time by the millisecond.
+// Executes the nodes' effects in a fixed order, and advances time in 1 ms steps.
 #include "tests/core/node/bench_cluster.hpp"
 
 #include <stdexcept>
@@ -112,7 +112,7 @@ BenchCluster::BenchCluster(u32 count, u64 segment_bytes, const std::function<voi
     options.batch_bytes_max = std::min<u64>(64ULL << 10, segment_bytes / 4);
     options.value_cache_bytes = 1ULL << 20;
     options.check_expensive_invariants = true;
-    options.reserves = false;  // It takes time to fill with zeros.
+    options.reserves = false;  // Zero-filling the reserve file is slow.
     if (prepare) prepare(host(node));
     boot(node);
   }
@@ -136,7 +136,7 @@ void BenchCluster::boot(u32 node) {
   encode_ids(bitcask::agreed_ids({.cluster = booting.options.cluster, .node = booting.options.self},
                                  booting.options.voters),
              ids);
-  // The cluster begins with agreed ids, of which no file says anything until they change.
+  // Directory IDs start out agreed, and are not written to a file until they change.
   std::vector<std::byte> stored;
   for (const auto& [file, bytes] : booting.disk.contents()) {
     if (file.kind == bitcask::FileKind::ids) {

@@ -1,4 +1,4 @@
-// A small cluster: disks in memory, a network that delivers at once, a clock that the test moves.
+// A test cluster with in-memory disks, instant message delivery and a manual clock.
 //
 // Small on purpose: faults, seeds and checks belong to sim/. This is for tests of what a node does,
 // and shows the least that a driver has to do.
@@ -19,7 +19,7 @@ namespace snowflk::test {
 /// A directory in memory. Writes are durable at once, and syncs are only counted.
 class MemoryDisk {
  public:
-  /// False: there is no room.
+  /// Returns false if the disk is full.
   bool perform(const bitcask::DiskAction& action);
   void set_capacity(u64 bytes) { capacity_ = bytes; }
   [[nodiscard]] u64 used() const;
@@ -34,28 +34,28 @@ class MemoryDisk {
   u64 capacity_ = UINT64_MAX;
 };
 
-/// One node with its disk, and the effects that are not done yet.
+/// One node with its disk and its pending effects.
 struct Host {
   node::Options options;
   MemoryDisk disk;
   std::optional<node::Node> node;
   node::Effects effects;
-  std::vector<bitcask::DiskOp> operations;      // not done yet
-  std::vector<std::vector<std::byte>> written;  // the bytes of Writes among them
+  std::vector<bitcask::DiskOp> operations;      // pending
+  std::vector<std::vector<std::byte>> written;  // payloads of the pending writes
   std::vector<node::Halt> halts;
-  std::vector<node::Event> events;       // all, since the seat was made
+  std::vector<node::Event> events;       // all events, across restarts
   u64 allocations = 0;                   // in its node's steps, if count_allocations is set
   std::size_t largest_step = 0;          // the most bytes of frames and replies in one step
   std::size_t most_replies = 0;          // in one step
-  std::size_t most_reads = 0;            // of the disk, in one step
+  std::size_t most_reads = 0;            // the most disk reads in one step
   std::map<std::string_view, u64> sent;  // bytes, by kind of frame
   u64 bytes_written = 0;
   i64 wall_offset_ms = 0;
-  wire::FrameKind loses{};              // Such frames to it are lost.
-  bool disk_stopped = false;            // operations stay undone
+  wire::FrameKind loses{};              // incoming frames of this kind are dropped
+  bool disk_stopped = false;            // disk operations stay pending
   bool cut_off = false;                 // frames to and from it are lost
   u64 cut_off_at_written = UINT64_MAX;  // it is cut off when bytes_written passes this
-  /// Is asked before each operation. If it says yes, the disk stops there, until a restart.
+  /// Called before each operation. If it returns true, the disk stalls until a restart.
   std::function<bool(const bitcask::DiskAction&)> fails_before;
 };
 
@@ -67,7 +67,7 @@ std::size_t events_of(const Host& host) {
   }));
 }
 
-/// How many installs its node has given up for this reason.
+/// The number of snapshot transfers that the node aborted for reason `why`.
 inline std::size_t given_up(const Host& host, node::Hindrance why) {
   return static_cast<std::size_t>(std::ranges::count_if(host.events, [&](const node::Event& event) {
     const auto* given = std::get_if<node::InstallGivenUp>(std::get_if<node::NodeEvent>(&event));
@@ -92,9 +92,9 @@ class BenchCluster {
   Host& host(u32 node) { return hosts_.at(node - 1); }
   node::Node& node(u32 node) { return *host(node).node; }
 
-  /// Starts a new incarnation on the same disk. Unfinished operations are lost.
+  /// Restarts the node on the same disk. Pending disk operations are lost.
   void boot(u32 node);
-  /// The same, and it gets new streams to the others.
+  /// Like boot(), but also reconnects the node to its peers.
   void restart(u32 node);
   void step(u32 node, const node::Input& input);
   /// Does everything that can be done without time passing.
@@ -107,7 +107,7 @@ class BenchCluster {
   /// Sends `words` to a node as a client, and returns the reply as text, RESP2 without line ends:
   /// "+OK", ":1", "$value", "$-1", "-ERR …". Empty: none after 10 s.
   std::string ask(u32 node, std::vector<std::string_view> words);
-  /// The same, without waiting.
+  /// Like ask(), but does not wait for the reply.
   node::RequestId request(u32 node, std::vector<std::string_view> words);
   [[nodiscard]] std::string reply(node::RequestId request) const;
   /// Frees all replies and events so far.

@@ -1,4 +1,4 @@
-// What clients can make a node do and hold at once.
+// Limits on the work and memory that clients can demand of a node at once.
 #include <string>
 
 #include "tests/catch.hpp"

@@ -1,4 +1,5 @@
-// The one log against the usual design: a map, a vector of commands, and whole snapshots.
+// Differential test of the combined Raft log and value store against a conventional design: a map,
+// a vector of commands, and full snapshots.
 #include <cstdio>
 #include <map>
 #include <string>
@@ -52,7 +53,7 @@ class PlainStore {
 
 class Differential {
  public:
-  /// Sends commands at once to both, and compares the answers.
+  /// Sends the same commands to the cluster and the model, and compares the replies.
   void write() {
     const u32 leader = cluster_.elect();
     std::vector<std::pair<node::RequestId, std::string>> expected;
@@ -108,8 +109,7 @@ class Differential {
     }
   }
 
-  /// The leader stores entries that nobody else gets. At times it is away until it needs a
-  /// snapshot.
+  /// Isolates the leader with unreplicated entries, sometimes until it needs a snapshot.
   void depose() {
     const u32 old = cluster_.elect();
     cluster_.host(old).cut_off = true;

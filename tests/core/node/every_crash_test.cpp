@@ -18,31 +18,31 @@ namespace snowflk::test {
 namespace {
 
 /// The state after each command, the first of which is done before any crash. The second computes a
-/// value, the third is refused, and the fourth deletes.
+/// value, the third is rejected, and the fourth deletes.
 const std::array<std::vector<std::string_view>, 4> kScript{
     {{"MSET", "a", "1", "b", "2", "c", "3"}, {"INCR", "a"}, {"SETNX", "b", "9"}, {"DEL", "c"}}};
 constexpr std::array<std::string_view, 5> kStateAfter{"---", "123", "223", "223", "22-"};
 
-/// A disk, and how many commands it must hold, and may hold.
+/// A disk, with the minimum and maximum number of commands that must be recovered from it.
 struct Crashed {
   testing::CrashDisk disk;
   std::size_t least = 0;
   std::size_t most = 0;
-  u64 id = 0;  // of the directory, once the node has run with it
+  u64 id = 0;  // the directory ID, once the node has run with it
 };
 
 constexpr u64 kLifeSegmentBytes = 64 << 10;
 
-/// Sees the disk after each operation.
+/// Called after each disk operation.
 using Watcher = std::function<void(const Crashed&)>;
 
-/// One incarnation of a single node.
+/// One run of a single node, from startup to crash.
 class Life {
  public:
-  /// `only_start`: `after` sees the operations of the start, and then only the node at rest.
+  /// With `only_start`, calls `after` for each startup operation, but later only when idle.
   Life(Crashed from, Watcher after, bool only_start = false)
       : at_(std::move(from)), after_(std::move(after)), only_start_(only_start), node_(options()) {
-    // A directory that has lost its id draws another one.
+    // A directory that has lost its ID generates a different one.
     step(node::Booted{.entropy = at_.id + 1, .files = at_.disk.list(), .ids = at_.disk.ids()});
     settle();
     REQUIRE(node_.store().reason().empty());
@@ -58,7 +58,7 @@ class Life {
     ask(kScript[at_.most++]);
     REQUIRE(at_.least == at_.most);
   }
-  /// Writes what changes no value, until the next batch needs a new segment.
+  /// Issues writes that change no value, until the next batch needs a new segment.
   void fill_segment() {
     constexpr u64 kBatches =
         (kLifeSegmentBytes - bitcask::kSegmentHeaderBytes) / bitcask::kBlockBytes;
@@ -167,7 +167,7 @@ class Life {
   std::vector<bitcask::DiskRead> reads_;
 };
 
-/// How much of a life after a crash may be cut short by the next one.
+/// How far past a restart the next crash may be injected.
 enum class Reach : u8 { start, merge };
 
 /// A plan lists crashes in their order: K kills the process, P cuts the power.
@@ -175,7 +175,7 @@ class CrashSearch {
  public:
   explicit CrashSearch(Reach reach) : reach_(reach) {}
 
-  /// Tries the plan from each moment that it sees.
+  /// Returns a callback that tries `plan` from every disk state passed to it.
   Watcher crashes(std::string_view plan) {
     if (plan.empty()) return {};
     return [this, plan](const Crashed& at) {
@@ -189,7 +189,7 @@ class CrashSearch {
   }
 
  private:
-  /// A sync that fails also ends the process. Its pages stay in the cache, and are never written.
+  /// Also tries a failed sync, which kills the process and leaves pages cached but never written.
   void kill(const Crashed& at, std::string_view plan) {
     live(at, plan);
     for (const bitcask::Lane lane : {bitcask::Lane::log, bitcask::Lane::background}) {
@@ -229,7 +229,7 @@ class CrashSearch {
 
   Reach reach_;
   std::set<u64> seen_;   // disks on which a node has started
-  std::set<u64> tried_;  // disks whose power was cut in every way
+  std::set<u64> tried_;  // disk states whose power cut outcomes were all tried
 };
 
 bool is_long_run() { return testing::cases_of(0, 0, 1) == 1; }
@@ -252,7 +252,7 @@ TEST_CASE("every two kills and a power cut, with the last batch alone in its seg
   Life life{Crashed{}, {}};
   life.write_next();
   life.fill_segment();
-  // A first kill before the sync of that batch multiplies the ways of the power cut by 16.
+  // A kill before this batch is synced multiplies the number of power cut outcomes by 16.
   if (is_long_run()) life.watch(search.crashes(plan));
   life.write_alone();
   search.crashes(plan)(life.at());

@@ -1,4 +1,4 @@
-// Each owner of a node's state alone: one store, one Raft, and no cluster.
+// Unit tests of a node's components, each with one store and one Raft instance but no cluster.
 #include "core/kv/service.hpp"
 #include "core/node/api/part_options.hpp"
 #include "core/node/parts.hpp"
@@ -11,8 +11,8 @@ namespace {
 constexpr NodeId kOwnerSelf{1};
 constexpr NodeId kOwnerPeer{2};
 
-/// What a node lends to its owners. It is the first of three members, and has a stream to the
-/// second.
+/// The context that a node passes to its components. The node is the first of three members, and is
+/// connected to the second.
 struct OwnerRig {
   static Options three() {
     Options made;

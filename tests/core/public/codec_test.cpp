@@ -1,4 +1,4 @@
-// Values of all kinds, as bytes and as words.
+// Encoding of all supported types, as bytes and as command arguments.
 #include "snowflk/codec.hpp"
 
 #include <array>

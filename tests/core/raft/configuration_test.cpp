@@ -1,4 +1,4 @@
-// core/raft/configuration.cpp: what a majority is, and the payload of an entry.
+// core/raft/configuration.cpp: quorums, and the encoding of configuration entries.
 #include "core/raft/configuration.hpp"
 
 #include "tests/catch.hpp"
@@ -14,7 +14,7 @@ bool are_majority(const Configuration& members, const std::vector<u32>& some) {
       [&](NodeId id) { return std::ranges::find(some, id.value) != some.end(); });
 }
 
-/// Voters 1, 2 and 3 give way to 3, 4 and 5. 6 is a learner.
+/// A joint configuration from voters {1, 2, 3} to {3, 4, 5}, with learner 6.
 Configuration joint_of_six() {
   return *configuration_of({1, 2, 3}, {4, 5, 6}).joint_with(configuration_of({3, 4, 5}, {6}));
 }

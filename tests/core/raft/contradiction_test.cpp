@@ -1,5 +1,5 @@
-// core/raft/contradiction.cpp: a message that no correct server can send is refused as a whole and
-// reported, and the receiver goes on.
+// core/raft/contradiction.cpp: a message that no correct server could send is rejected and
+// reported, and the receiver keeps running.
 #include "tests/catch.hpp"
 #include "tests/support/raft_cluster.hpp"
 

@@ -1,5 +1,5 @@
 // core/raft/election.cpp: votes, pre-votes, check-quorum and leader stickiness, beyond the paper's
-// own sentences (tests/paper).
+// own statements (tests/paper).
 
 #include "tests/catch.hpp"
 #include "tests/support/raft_cluster.hpp"

@@ -7,7 +7,7 @@ namespace {
 
 constexpr Duration kPromise = milliseconds(150);
 
-/// n1 has just been elected, and has its first lease. Only promises make a server refuse its vote.
+/// n1 has just been elected and holds its first lease. Only lease promises block votes.
 RaftCluster leased(u32 drift_ppm = 0) {
   RaftCluster cluster{
       3, {.self = {}, .voters = {}, .leader_stickiness = false, .drift_ppm_max = drift_ppm}};

@@ -12,7 +12,7 @@ using raft::ReadRound;
 using raft::ReadRoundReply;
 using raft::Role;
 
-/// The answer that `id` got to `read`; null: there is none.
+/// The answer that `id` got to `read`, or null if none.
 const raft::ReadOutcome* answer(const RaftCluster& cluster, NodeId id, u64 read) {
   for (const raft::ReadOutcome& outcome : cluster.reads(id)) {
     if (outcome.read == ReadId{read}) return &outcome;

@@ -1,5 +1,4 @@
-// The state of a Raft as a plain value: a server that resumes from it goes on like the one that
-// saved it.
+// Saving and restoring Raft state: a restored server behaves like the original.
 #include "core/raft/state.hpp"
 
 #include "core/raft/raft.hpp"
@@ -102,7 +101,7 @@ TEST_CASE("a resumed server has not heard a leader lately, but remembers the lea
   other.resume(state, kNow);
   other.check_invariants();
 
-  // The original hears a leader and ignores the candidate. The resumed one votes.
+  // The original has recent leader contact and ignores the candidate. The restored copy votes.
   RequestVote question;
   question.term = Term{2};
   const Message request = question;

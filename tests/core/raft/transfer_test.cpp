@@ -1,4 +1,4 @@
-// core/raft/transfer.cpp: thesis §3.10, a leader hands over.
+// core/raft/transfer.cpp: thesis §3.10, leadership transfer.
 #include "tests/catch.hpp"
 #include "tests/support/raft_cluster.hpp"
 

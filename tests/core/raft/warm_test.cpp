@@ -1,5 +1,4 @@
-// A warm call of Raft allocates nothing, and a copy given equal inputs does the same as the
-// original.
+// Raft does not allocate after warm-up, and a copy given the same inputs behaves identically.
 #include <optional>
 
 #include "core/raft/raft.hpp"
@@ -86,7 +85,7 @@ class Pair {
 
 TEST_CASE("a warm call allocates nothing, on leader and follower") {
   Pair pair;
-  // The log itself doubles now and then: at 1024 entries it has room for as many again.
+  // The log's capacity grows by doubling: past 1024 entries, it can hold 2048.
   u64 round = 0;
   while (pair.leader().log().last_index() < LogIndex{1100}) pair.propose_and_read(++round);
   const u64 before = testing::allocations();

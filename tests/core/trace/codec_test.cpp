@@ -1,4 +1,4 @@
-// The codec: the exact bytes, decoding them again, and judging any other bytes.
+// The codec: exact encodings, round trips, and validation of arbitrary bytes.
 #include "core/trace/codec.hpp"
 
 #include "core/base/prng.hpp"

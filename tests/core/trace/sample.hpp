@@ -1,4 +1,4 @@
-// A described struct with a field of every kind, for the tests of trace.
+// A reflected struct with a field of every kind, for the tests of core/trace.
 #pragma once
 
 #include "core/base/describe.hpp"

@@ -1,4 +1,4 @@
-// Text, JSON and digests of described structs.
+// Text, JSON and digests of reflected structs.
 #include "core/trace/text.hpp"
 
 #include "core/trace/digest.hpp"

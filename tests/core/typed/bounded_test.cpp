@@ -46,7 +46,7 @@ struct Pile {
   std::int64_t read(const Count&) const { return static_cast<std::int64_t>(texts.size()); }
 };
 
-/// Keeps the last answer as a word.
+/// Records the last reply as a string.
 class Heard final : public Answer {
  public:
   void done() override { said = "done"; }
@@ -89,7 +89,7 @@ Bounded small_pile(u16 version) {
   machine.begin_version(version);
   return machine;
 }
-/// The same, filled with texts of 100 bytes until one is refused.
+/// Like small_pile(), but filled with 100-byte strings until one is rejected.
 Bounded full_pile(u16 version) {
   Bounded machine = small_pile(version);
   while (!keep(machine, 100).starts_with("OOM ")) {
@@ -109,14 +109,14 @@ TEST_CASE("a state that is too large takes only commands that add nothing") {
     REQUIRE(kept < 30);
   }
   CHECK(kept >= 16);
-  CHECK(kept <= 21);  // It is measured after each quarter.
+  CHECK(kept <= 21);  // The size is measured after each quarter of the limit.
   CHECK(said.find("the state of Pile has ") != std::string::npos);
   CHECK(keep(machine, 1).starts_with("OOM "));
   Heard heard;
   REQUIRE(machine.state().read(2, {}, heard));
   CHECK(heard.said == std::to_string(kept));
 
-  // A copy goes on like the original, as the state of a simulated node does.
+  // A copy must behave like the original, because the simulator copies nodes.
   Bounded copy = machine;
   CHECK(keep(copy, 1).starts_with("OOM "));
   while (kept > 15) {
@@ -187,7 +187,7 @@ TEST_CASE("replicas that have lost their count agree from the entry that begins 
   original.save_by_place(by_place);
   Bounded restarted = small_pile(4);
   REQUIRE(restarted.load_by_place(by_place));
-  // Until then, it does what the members of minor 4 do.
+  // Until then, it behaves like a member on protocol version 4.
   Bounded early = restarted;
   CHECK(!keep(early, 100).starts_with("OOM "));
 
@@ -208,7 +208,7 @@ TEST_CASE("past the bound, few commands cost a copy of the state") {
 }
 
 TEST_CASE("a refusal stands for a second, for commands of its kind that are no shorter") {
-  // Three texts of 5,000, 100 and 10 bytes came while the bound was larger.
+  // Strings of 5,000, 100 and 10 bytes were stored under a higher size limit.
   Bounded machine{type_of<Pile>()};
   for (const std::size_t bytes : {5000U, 100U, 10U}) keep(machine, bytes);
   machine.set_bound(4000);

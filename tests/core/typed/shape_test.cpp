@@ -1,4 +1,4 @@
-// A saved state names its fields: they may change places, and any other change is refused.
+// A saved state includes its schema. Fields may be reordered; any other change is rejected.
 #include "snowflk/shape.hpp"
 
 #include <array>
@@ -35,7 +35,7 @@ std::string saved_box(const T& content) {
   return bytes;
 }
 
-/// Why a Box<Now> refuses what a Box<Before> has saved; empty: it takes it.
+/// The error from loading a saved Box<Before> as a Box<Now>, or an empty string.
 template <class Before, class Now>
 std::string refusal_of() {
   const machine::Loaded loaded = Bounded{type_of<Box<Now>>()}.load(saved_box(Before{}));
@@ -103,7 +103,7 @@ TEST_CASE("any other change of a field is refused with the type and the field") 
         "its Box has the field 'content' as 'whole number of 64 bits', but this program declares "
         "it as "
         "'whole number of 32 bits'");
-  // People read the same kind for each of these pairs.
+  // Both types of each pair have the same human-readable name.
   using std::chrono::duration;
   for (const std::string& said :
        {refusal_of<first::Mode, swapped::Mode>(), refusal_of<first::Mode, grown::Mode>(),

@@ -1,4 +1,4 @@
-// A user's type as a state machine: its commands as words, entries and replies.
+// A user type as a state machine: command arguments, log entries and replies.
 #include "core/typed/typed_service.hpp"
 
 #include <stdexcept>
@@ -41,13 +41,13 @@ struct Counter {
   std::string read(const Large& large) const { return std::string(large.bytes, 'x'); }
 };
 
-/// One replica of a type. Values that a command needs are always at hand.
+/// One replica of a type, with all values in memory.
 class Desk {
  public:
   explicit Desk(const AnyType& type)
       : service_(make_service(type)), replica_(*service_, {.cache_bytes = 1 << 24, .salt = 0}) {}
 
-  /// Carries out a command, and returns the reply as redis-cli prints it.
+  /// Executes a command, and returns the reply as redis-cli prints it.
   std::string call(std::initializer_list<std::string_view> words) {
     std::vector<Bytes> args;
     for (const std::string_view word : words) args.push_back(as_bytes(word));
@@ -118,7 +118,7 @@ TEST_CASE("a command that throws is answered with its text") {
   Desk desk{type_of<Counter>()};
   CHECK(desk.call({"fail", "no luck\r\n+OK"}) == "(error) ERR no luck  +OK");
   CHECK(desk.call({"fail", "WRONG it is"}) == "(error) WRONG it is");
-  CHECK(desk.call({"get"}) == "(integer) 2");  // what it has changed stays changed
+  CHECK(desk.call({"get"}) == "(integer) 2");  // changes are not rolled back
 }
 
 TEST_CASE("a call in a session runs once, also if it throws") {

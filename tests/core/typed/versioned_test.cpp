@@ -1,4 +1,4 @@
-// A type with versions: its switch, its snapshots, its commands and its descriptions.
+// A versioned type: switching versions, snapshots, commands and descriptions.
 #include "core/typed/versioned.hpp"
 
 #include "core/machine/reply.hpp"
@@ -10,7 +10,7 @@
 namespace snowflk::typed {
 namespace {
 
-/// One replica of the program for `State`, in a cluster of minor 5.
+/// One replica of `State`, in a cluster on protocol version 5.
 template <class State>
 struct Running5 {
   Running5() { state.begin_version(machine::kWholeStateSince); }
@@ -123,7 +123,7 @@ struct FirstClock {
   std::int64_t ticks = 0;
   std::int64_t apply(const Tick&) { return ++ticks; }
 };
-/// Versions 2 and 3 differ in a rule only.
+/// Versions 2 and 3 differ only in behaviour.
 struct LaterClock {
   static constexpr Version version{3};
   using previous = FirstClock;

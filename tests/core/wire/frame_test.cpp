@@ -1,4 +1,4 @@
-// Frames are decoded as they were encoded, and all other bytes are refused.
+// Frames are decoded as they were encoded, and all other bytes are rejected.
 #include "core/wire/frame.hpp"
 
 #include <set>
@@ -57,7 +57,7 @@ std::vector<std::byte> append_entries_frame(const std::vector<std::string>& text
   return out;
 }
 
-/// The fault of `bytes`, or "none".
+/// The decoding error for `bytes`, or "none".
 std::string fault(Bytes bytes, ClusterId cluster = kCluster) {
   const auto frame = decode(cluster, bytes);
   return frame ? "none" : std::string(name_of(frame.error()));
@@ -113,14 +113,14 @@ std::string hex(Bytes bytes) {
   return text;
 }
 
-/// The number of the kind of a frame, and the bytes of its body.
+/// Formats a frame's kind code and body bytes.
 std::string kind_and_body(Bytes frame) {
   return std::to_string(trace::loaded<u32>(frame.data() + 16)) + " " +
          hex(frame.subspan(kFrameHeaderBytes));
 }
 std::string sent(const raft::Message& message) { return kind_and_body(frame_of(message)); }
 
-/// The frames for changes of the members, transfers and leases, each with its encoding.
+/// The frames for membership changes, leadership transfers and leases, with their encodings.
 std::vector<std::pair<std::string, std::string>> frames_of_whole_raft() {
   const Directories directories{.term = Term{3},
                                 .as_of = LogIndex{7},
@@ -380,7 +380,7 @@ TEST_CASE("an invalid header is refused, and the fault is named") {
   CHECK(fault(with(28, 1)) == "checksum");
 }
 
-/// The fault of a frame with the body `fields` and the right checksum.
+/// The decoding error for a frame with the body `fields` and a valid checksum.
 template <class T>
 std::string fault_of_body(const T& fields) {
   auto frame = frame_of(Ping{});
@@ -415,7 +415,7 @@ TEST_CASE("a message with impossible values is refused") {
   CHECK(fault_of_body(message) == "body");
 }
 
-/// The fault of an AppendEntries whose entries have these terms. All else in it is valid.
+/// The decoding error for an otherwise valid AppendEntries whose entries have these terms.
 std::string fault_of_terms(const std::vector<u64>& terms) {
   auto frame = append_entries_frame(std::vector<std::string>(terms.size()));
   std::size_t row = kFrameHeaderBytes + trace::kEncodedSize<raft::AppendEntries>;

@@ -1,4 +1,4 @@
-// RESP requests are parsed from pieces of any size, and faults get the error messages of Redis.
+// RESP requests are parsed from chunks of any size. Malformed ones get Redis's error messages.
 #include "core/wire/resp.hpp"
 
 #include "core/base/prng.hpp"

@@ -16,7 +16,7 @@ inline const std::string kOther =
 inline const std::string kThreeUsers =
     "reader read " + kSesame + "\nwriter write " + kSesame + "\nboss admin " + kOther + "\n";
 
-/// Makes the authority too, if there is none.
+/// Issues a node certificate, creating the CA if there is none.
 inline TlsFiles certify(const std::string& directory, u64 cluster, u32 node, int days = 1) {
   auto request = CertificateRequest::for_node({{cluster}, {node}});
   request.days = days;

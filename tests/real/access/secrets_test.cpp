@@ -1,4 +1,4 @@
-// The files of users and certificates, and what is said of wrong ones.
+// Users files and certificates, and the error messages for invalid ones.
 #include <fstream>
 
 #include "tests/real/access/samples.hpp"

@@ -1,4 +1,4 @@
-// The server's configuration: what its file, its flags and its environment may say.
+// Server configuration from a file, flags and environment variables.
 #include "real/config/config.hpp"
 
 #include <stdexcept>
@@ -68,7 +68,7 @@ TEST_CASE("the error for an unknown key has its line, its column and the nearest
 TEST_CASE("a file with a second document or with deep nesting is refused") {
   CHECK(complaint("node_id: 1\n---\nnode_id: 2\n") ==
         "node.yml:3:1: a second document; the file must hold one");
-  // Found by fuzzing: yaml-cpp found empty documents here without end.
+  // Found by fuzzing: yaml-cpp parsed this as an endless stream of empty documents.
   CHECK(complaint("#\n,") == "node.yml:2:1: a second document; the file must hold one");
   CHECK(complaint("a: " + std::string(20, '[')).ends_with(": nested too deeply"));
   CHECK(complaint("").empty());

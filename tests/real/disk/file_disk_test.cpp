@@ -1,4 +1,4 @@
-// The server's disk, without a node: operations, their order, what refuses them, and reads.
+// The server's disk layer in isolation: operations, ordering, errors and reads.
 #include <poll.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -32,7 +32,7 @@ std::string new_directory() {
   return name;
 }
 
-/// A new directory. The destructor removes it.
+/// A temporary directory. The destructor removes it.
 struct Place {
   std::string path = new_directory();
   Place() = default;
@@ -117,7 +117,7 @@ TEST_CASE("the zeros ahead of small writes change no byte of a segment, nor its 
   REQUIRE(!files.perform(bitcask::Create{.file = kSegment, .size = kBlocks * kBlock}));
   std::string expected(kBlocks * kBlock, '\0');
   for (u64 next = 0; next < kBlocks; ++next) {
-    // A repair writes anywhere, and another file may close this one.
+    // Repairs write at arbitrary offsets, and opening another file may close this one.
     const u64 offset = (random.chance({1, 30}) ? random.below(kBlocks) : next) * kBlock;
     if (random.chance({1, 100})) {
       REQUIRE(!files.perform(bitcask::Create{.file = kManifest, .size = 1}));
@@ -270,7 +270,7 @@ TEST_CASE("few files stay open, however many are made and read") {
   }
   disk.collect_done(kFiles);
   CHECK(open_files() <= most);
-  // The page cache does not have so many bytes, so all reads wait for the thread.
+  // The page cache cannot satisfy these reads in full, so they all go to the disk thread.
   for (u64 number = 1; number <= kFiles; ++number) {
     disk.submit_read({FileKind::segment, number}, 0, 4096);
   }

@@ -40,8 +40,8 @@ inline std::string bytes_of(const std::filesystem::path& file) {
   return bytes;
 }
 
-/// Writes `bytes` where a file of the directory first has `needle`, rounded up to a multiple of
-/// `alignment`. Returns whether one has.
+/// Overwrites the first occurrence of `needle` in the directory's files with `bytes`, rounding the
+/// offset up to `alignment`. Returns false if `needle` is not found.
 inline bool overwrite(const std::string& directory, std::string_view needle, std::string_view bytes,
                       std::size_t alignment = 1) {
   bool found = false;

@@ -1,4 +1,4 @@
-// Bitcask::write(): all changes of a batch or none, whatever happens.
+// Bitcask::write() applies a batch atomically under all failures.
 #include <fcntl.h>
 #include <signal.h>
 #include <sys/syscall.h>
@@ -20,7 +20,7 @@ using test::Content;
 using test::content_of;
 using test::Scratch;
 
-/// The files of this directory may take so many bytes. 0: as many as the machine has room for.
+/// A simulated disk quota for one directory. 0 means unlimited.
 struct SmallDisk {
   std::string directory;
   u64 bytes = 0;
@@ -31,14 +31,14 @@ SmallDisk& small_disk() {
   return disk;
 }
 
-/// A place for thousands of syncs. A kill leaves the page cache as it is, so they need no disk.
+/// A directory where syncs are cheap. The page cache survives a kill, so no real disk is needed.
 std::filesystem::path quick_place() {
   return ::access("/dev/shm", W_OK) == 0 ? "/dev/shm" : std::filesystem::temp_directory_path();
 }
 
 constexpr u64 kItems = 8;
 
-/// A queue of items after so many moves. Each move erases the oldest item and puts a new one. Some
+/// A queue of items after `moves` moves. Each move erases the oldest item and puts a new one. Some
 /// items are larger than a segment.
 Content queue_after(u64 moves) {
   Content content{{"moves", std::to_string(moves)}};
@@ -73,7 +73,7 @@ void move_item(Bitcask& store, u64 item) {
   ::_exit(1);
 }
 
-/// Kills a process that moves items, after so many reports and a pause. Returns its last report.
+/// Kills the writer process after `reports` progress reports and a pause. Returns its last report.
 u64 kill_mover(const std::string& path, u64 reports, u64 pause_us) {
   std::array<int, 2> ends{};
   REQUIRE(::pipe(ends.data()) == 0);
@@ -110,7 +110,7 @@ TEST_CASE("a batch is whole or absent after each of 100 kills") {
     const u64 reports = random.below(10);  // 0: it may die while it opens the store.
     const u64 acknowledged =
         std::max(moves, kill_mover(scratch.path(), reports, random.below(3000)));
-    // After a reader, the next process recovers from the kill itself.
+    // A read-only open leaves crash recovery to the next writer process.
     Bitcask store{scratch.path(), kill % 4 == 0 ? test::kSmall : test::kReading};
     moves = moves_in(store);
     REQUIRE(moves >= acknowledged);
@@ -137,7 +137,7 @@ TEST_CASE("a batch that a power cut has torn is absent") {
   std::filesystem::copy(path, cut);
   const Content whole{{"a", "2"}, {"b", std::string(5000, 'v')}};
   CHECK(Bitcask(cut, test::kReading).get("b") == whole.at("b"));
-  // One unit in the middle of the last value never reached the disk.
+  // One sector in the middle of the last value never reached the disk.
   REQUIRE(test::overwrite(cut, std::string(2000, 'v'), std::string(512, '\0'), 512));
   // Once LOG_END has the batch, this is corruption. A power cut leaves the earlier record.
   CHECK_THROWS_WITH(Bitcask(cut, test::kReading), Catch::Contains("is damaged"));
@@ -241,7 +241,7 @@ TEST_CASE("a batch at the limit is written, and a larger one changes nothing") {
 }  // namespace
 }  // namespace snowflk::real
 
-// The store takes all its room with this call.
+// Enforces the quota: the store allocates all its disk space through fallocate.
 // NOLINTNEXTLINE(readability-inconsistent-declaration-parameter-name)
 extern "C" int fallocate(int fd, int mode, off_t offset, off_t size) {
   const auto& [directory, bytes] = snowflk::real::small_disk();

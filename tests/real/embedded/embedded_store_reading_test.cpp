@@ -16,7 +16,7 @@ using test::content_of;
 using test::kReading;
 using test::Scratch;
 
-/// The bytes of each file, and the time of its last change. The directory has such a time too.
+/// The contents and mtime of each file, and the mtime of the directory.
 Content files_with_times(const std::string& directory) {
   const auto time_of = [](const std::filesystem::path& path) {
     return std::to_string(std::filesystem::last_write_time(path).time_since_epoch().count());
@@ -32,7 +32,7 @@ Content files_with_times(const std::string& directory) {
 Content make_aged_store(const std::string& path) {
   Bitcask store{path, test::kSmall};
   store.put("victim", "needle");
-  store.sync();  // The next puts need another segment, so this one can leave the log.
+  store.sync();  // The next puts start a new segment, so this one can be merged.
   for (int i = 0; i < 900; ++i) store.put(std::to_string(i % 300), std::string(500, 'v'));
   store.merge();
   store.erase("7");
@@ -73,7 +73,7 @@ TEST_CASE("a reader needs no permission to write") {
   const pid_t child = ::fork();
   REQUIRE(child >= 0);
   if (child == 0) {
-    constexpr uid_t kNobody = 65534;  // Root may write anything.
+    constexpr uid_t kNobody = 65534;  // Root would bypass file permissions.
     if (::chdir(scratch.path().c_str()) != 0) ::_exit(2);
     if (::geteuid() == 0 && ::setuid(kNobody) != 0) std::perror("setuid");
     try {

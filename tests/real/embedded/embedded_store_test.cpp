@@ -141,7 +141,8 @@ TEST_CASE("a damaged value of an embedded store fails alone") {
   {
     Bitcask store{path};
     store.put("bad", "needle");
-    for (int i = 0; i < 300; ++i) store.put(std::to_string(i), "good");  // So many are not cached.
+    // more than the cache holds
+    for (int i = 0; i < 300; ++i) store.put(std::to_string(i), "good");
     store.sync();
     std::fstream file{path + "/seg-0000000000000001.log"};
     std::string head(64 << 10, '\0');

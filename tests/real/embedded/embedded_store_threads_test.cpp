@@ -1,4 +1,4 @@
-// The syncs and removals that an embedded store leaves to threads.
+// The syncs and file deletions that an embedded store runs on background threads.
 #include <fcntl.h>
 #include <signal.h>
 #include <sys/resource.h>
@@ -17,7 +17,7 @@
 namespace snowflk::real {
 namespace {
 
-/// While it lives, it delays the syncs that other threads make of files with `name` in their paths.
+/// While in scope, delays other threads' syncs of files whose path contains `name`.
 struct SlowSyncs {
   explicit SlowSyncs(std::string part, int fails_with = 0)
       : name(std::move(part)), error(fails_with) {

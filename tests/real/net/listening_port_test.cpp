@@ -1,4 +1,4 @@
-// A port at all addresses of a name, its widening, and its rest after an error.
+// Listening on all addresses of a host name, widening to all interfaces, and accept backoff.
 #include "real/net/listening_port.hpp"
 
 #include <sys/resource.h>
@@ -12,11 +12,11 @@ namespace {
 using test::Counter;
 using test::Plain;
 
-/// While it lives, this process can open no more files.
+/// While in scope, prevents this process from opening more files.
 class NoMoreFiles {
  public:
   NoMoreFiles() {
-    // The sanitizers open a descriptor when they first meet a type, here that of the error's text.
+    // Sanitizers open a descriptor the first time they see a type, so run the error path once now.
     REQUIRE(!system_failure("try", EMFILE).text.empty());
     REQUIRE(::getrlimit(RLIMIT_NOFILE, &before_) == 0);
     const int next = ::dup(0);

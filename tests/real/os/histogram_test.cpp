@@ -1,4 +1,4 @@
-// The buckets of durations.
+// Latency histogram buckets.
 #include "real/os/histogram.hpp"
 #include "tests/catch.hpp"
 

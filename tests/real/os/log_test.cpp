@@ -1,4 +1,4 @@
-// A log that nobody reads drops lines and says so. Strangers cannot fill it.
+// A blocked log drops lines and reports the loss. Unauthenticated clients cannot flood it.
 #include <fcntl.h>
 
 #include "real/os/log_writer.hpp"

@@ -1,4 +1,4 @@
-// A disk that refuses again and again is reported, but does not fill the log.
+// Repeated disk errors are logged at a limited rate.
 #include "real/os/refusals.hpp"
 
 #include "tests/catch.hpp"

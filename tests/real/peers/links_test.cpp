@@ -1,4 +1,4 @@
-// Links between peers, over the loopback, without a node: hello, frames, silence, strangers.
+// Peer connections over loopback, without a node: handshake, frames, timeouts and unknown peers.
 #include "real/peers/links.hpp"
 
 #include "core/wire/frame.hpp"
@@ -205,7 +205,7 @@ TEST_CASE("a silent peer gets a ping, and is down if it does not answer") {
   plain.send(hello(kCluster, NodeId{2}, NodeId{1}));
   CHECK(is_closed(one, plain));
   CHECK(one.core.told == std::vector<std::string>{"up 2 1", "down 2 1"});
-  // Its hello, and at least one ping.
+  // The handshake and at least one ping.
   CHECK(plain.got.size() > hello(kCluster, NodeId{1}, NodeId{2}).size());
 }
 
@@ -229,11 +229,11 @@ TEST_CASE("idle peers keep their link up with pings") {
 }
 
 TEST_CASE("a vote overtakes the entries that wait, and these keep their order") {
-  Station one{NodeId{1}, three_ports(), seconds(600)};  // no ping among them
+  Station one{NodeId{1}, three_ports(), seconds(600)};  // keeps pings out of the stream
   Plain plain{one.config.listen_peers.port};
   plain.send(hello(kCluster, NodeId{2}, NodeId{1}));
   REQUIRE(turn_until([&] { one.turn(); }, [&] { return one.core.told.size() == 1; }));
-  // More than the sockets take while nobody reads.
+  // More than the socket buffers hold.
   std::string entries;
   for (char i = 0; i < 28; ++i) {
     const std::vector<std::byte> frame(1 << 20, static_cast<std::byte>('a' + i));

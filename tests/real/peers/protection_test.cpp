@@ -1,4 +1,4 @@
-// Which node guards less than its cluster, and which one only differs.
+// Distinguishes security settings weaker than the cluster's from those that merely differ.
 #include "real/peers/protection.hpp"
 
 #include "tests/catch.hpp"

@@ -1,4 +1,4 @@
-// A report holds only printable lines, whatever it is made of.
+// A peer status report contains only printable lines, whatever the input.
 #include "real/peers/report.hpp"
 
 #include "tests/catch.hpp"

@@ -1,4 +1,4 @@
-// Limits on what clients may have waiting, for each client and for all together.
+// Per-client and global limits on pending requests and replies.
 #include <sys/socket.h>
 
 #include "core/base/assert.hpp"
@@ -206,7 +206,7 @@ TEST_CASE("a client that never reads is cut off after slow_client_timeout") {
   Counter counter{{.slow_client_timeout = milliseconds(300)}};
   Plain client{counter.port()};
   const std::string echo = "*2\r\n$4\r\nECHO\r\n$100000\r\n" + std::string(100'000, 'x') + "\r\n";
-  // It keeps sending and never reads, and is cut off all the same.
+  // A client that keeps sending but never reads is still disconnected.
   REQUIRE(turn_until(
       [&] {
         [[maybe_unused]] const auto sent =

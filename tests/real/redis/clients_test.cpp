@@ -1,4 +1,4 @@
-// Clients over the loopback, with a core that only records: what is answered, and in which order.
+// Replies and their order, for loopback clients and a fake core.
 #include "real/redis/clients.hpp"
 
 #include "tests/real/counter.hpp"
@@ -146,7 +146,7 @@ TEST_CASE("the core is told when a client leaves while a request of it waits") {
     Plain client{counter.port()};
     client.send("INCR a\r\n");
     REQUIRE(counter.hears(1));
-    const linger at_once{.l_onoff = 1, .l_linger = 0};  // a reset
+    const linger at_once{.l_onoff = 1, .l_linger = 0};  // closes with a TCP RST
     ::setsockopt(client.fd(), SOL_SOCKET, SO_LINGER, &at_once, sizeof at_once);
   }
   CHECK(turn_until([&] { counter.turn(); }, [&] { return !counter.core.told.empty(); }));

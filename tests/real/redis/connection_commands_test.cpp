@@ -1,4 +1,4 @@
-// Commands of the connection: what each answers, word for word where clients compare words.
+// Replies to connection-level commands, checked verbatim where clients depend on the text.
 #include "real/redis/connection_commands.hpp"
 
 #include "core/wire/resp.hpp"
@@ -198,7 +198,7 @@ TEST_CASE("INFO of a leader has a line for each follower, and the fields that to
   const std::string info = desk.text("INFO");
   CHECK(has_line(info, "connected_slaves:1"));
   CHECK(has_line(info, "slave0:ip=127.0.0.1,port=6001,state=online,offset=9,lag=2"));
-  // It answers, but lacks an entry that is older.
+  // The follower is responsive, but has been missing an entry for longer.
   desk.node.followers[0].lacks_since = WallTime{-6000};
   CHECK(has_line(desk.text("INFO"), "slave0:ip=127.0.0.1,port=6001,state=online,offset=9,lag=7"));
   for (const auto* field : {"hz:", "executable:/", "config_file:", "instantaneous_ops_per_sec:",

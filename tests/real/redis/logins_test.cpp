@@ -1,4 +1,4 @@
-// Logins and rights at the port for clients.
+// Authentication and authorization on the client port.
 #include "tests/real/access/samples.hpp"
 #include "tests/real/counter.hpp"
 
@@ -138,7 +138,7 @@ TEST_CASE("a guesser gains nothing by leaving, and delays only its own address a
     return clients;
   };
   logins.ask(1, "a", "reader", "sesame");
-  CHECK(admitted({}).empty());  // The loop does not wait for the hash.
+  CHECK(admitted({}).empty());  // The event loop does not block on password hashing.
   REQUIRE(turn_until([] { ::usleep(1000); }, [&] { return !admitted({}).empty(); }));
   logins.ask(2, "a", "reader", "guess");
   CHECK(admitted({}).empty());
@@ -214,7 +214,7 @@ TEST_CASE("a mutual port serves a client only while it trusts the client's certi
 
 TEST_CASE("a name for clients that does not resolve opens no port, unless peers has it") {
   Counter port;
-  port.config.listen_clients.host = "no..name";  // This needs no name service to fail.
+  port.config.listen_clients.host = "no..name";  // Fails to resolve without a DNS query.
   const auto start = [&] {
     return Clients::start(port.config, port.secrets, port.poller, port.core, port.healthy);
   };

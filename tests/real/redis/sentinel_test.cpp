@@ -1,10 +1,10 @@
-// What a node answers and announces as a Sentinel, and whom it sends away without a leader.
+// Sentinel emulation: replies, announcements, and which clients are dropped without a leader.
 #include "tests/real/counter.hpp"
 
 namespace snowflk::real::test {
 namespace {
 
-/// `head` and the words as bulks.
+/// `head` followed by `words` as RESP bulk strings.
 std::string bulks(std::string head, std::initializer_list<std::string> words) {
   head += "\r\n";
   for (const std::string& word : words) head += fmt::format("${}\r\n{}\r\n", word.size(), word);

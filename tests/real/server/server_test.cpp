@@ -1,4 +1,4 @@
-// A server leaves the process alone, so that one process can hold several.
+// A server changes no process-wide state, so one process can run several.
 #include "real/server/server.hpp"
 
 #include <signal.h>
@@ -23,7 +23,7 @@ struct Tally {
   std::int64_t apply(const Raise& raise) { return sum += raise.by; }
 };
 
-/// A single node on a thread of its own.
+/// A single node on its own thread.
 class ServerThread {
  public:
   explicit ServerThread(const kv::Service& service) {

@@ -1,4 +1,4 @@
-// A configuration has one text.
+// The canonical text form of a membership configuration.
 #include "sim/base/text/configuration_text.hpp"
 
 #include "tests/catch.hpp"

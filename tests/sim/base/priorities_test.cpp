@@ -54,7 +54,7 @@ TEST_CASE("An event that is later than the window or the time limit overtakes no
 }
 
 TEST_CASE("An order that needs d - 1 priority changes occurs at least as often as promised") {
-  // The first event of node 1, then both of node 2: two lanes, one change.
+  // Target order: node 1's first event, then both of node 2's. This needs one priority change.
   constexpr u64 kRuns = 20'000;
   constexpr PriorityOptions kOneChange{.depth = 2, .steps = 4, .window = seconds(1)};
   u64 met = 0;

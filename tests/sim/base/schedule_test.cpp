@@ -1,4 +1,4 @@
-// The order of events, whether they wait in the row or in the heap.
+// Events fire in order, whether they are queued in the sorted array or in the heap.
 #include "sim/base/time/schedule.hpp"
 
 #include "tests/catch.hpp"

@@ -1,4 +1,4 @@
-// Nodes of different versions in one world: what is on the wire, what each reads, what is refused.
+// Mixed protocol versions in one world: which frames are sent, accepted and rejected.
 #include "sim/base/versions.hpp"
 
 #include <map>
@@ -181,7 +181,7 @@ TEST_CASE("a node that is upgraded by hand has its new version from its next sta
   CHECK(record->stopped);
   CHECK_FALSE(world.is_up(NodeId{2}));
   CHECK(world.host(NodeId{2}).version == 0);
-  ScriptControls{world}.upgrade(NodeId{2}, -1);  // replaces the order, as the node is down
+  ScriptControls{world}.upgrade(NodeId{2}, -1);  // overrides the pending upgrade
   const auto again = world.step_ordered();
   REQUIRE(again);
   CHECK_FALSE(again->stopped);
@@ -232,7 +232,7 @@ TEST_CASE("the checksum finds a flipped bit in a frame between different version
   WorldOptions options = calm({1, 0, 1});
   options.network.flip_ppm = 300'000;
   World world{options};
-  const Made made = run(world, seconds(5));  // no violation: each was refused
+  const Made made = run(world, seconds(5));  // no violation: all such frames were rejected
   CHECK(made.refused.at(wire::FrameFault::checksum) > 100);
 }
 

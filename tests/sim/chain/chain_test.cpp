@@ -1,5 +1,4 @@
-// Chain files: two runs are compared by their digests, and the first difference is named by event
-// and field.
+// Digest chain files: comparing two runs reports the first event and field that differ.
 #include "sim/chain/read/compare.hpp"
 
 #include <string>
@@ -58,7 +57,7 @@ TEST_CASE("equal runs have equal chains, with or without the lines of single eve
   const std::string b = run_of(3, 5000);
   CHECK(a == b);
   CHECK_FALSE(parting_of(recording_of(a), recording_of(b)));
-  // In a large window not every event has its state.
+  // In a large window, the state is not recorded for every event.
   CHECK(recording_of(run_of(3, 3000, Window{.first = 1, .last = 2000})).lines.size() == 2002);
   const std::string window = run_of(3, 5000, Window{.first = 10, .last = 20});
   CHECK(recording_of(window).lines.size() == 3 + 11);

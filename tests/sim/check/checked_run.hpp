@@ -1,5 +1,5 @@
-// A world with all checks on: faults, healing, convergence, and the verdict. For tests of checks
-// and for properties; `sim run` has its own loop with scripts and stories.
+// Runs a world with all checkers through faults, healing and convergence. Used by checker and
+// property tests; `sim run` has its own loop, which adds scripts and stories.
 #pragma once
 
 #include "sim/check/checks.hpp"
@@ -14,7 +14,7 @@ struct CheckedRun {
   World world;
   Cloned<Checks> checks;
 
-  /// False: a promise was broken.
+  /// Returns false if a property was violated.
   bool run_until(VirtualTime end) {
     while (const auto record = world.step(end)) {
       if (record->stepped) checks->observe(world, *record);
@@ -24,8 +24,8 @@ struct CheckedRun {
   }
   bool run_for(Duration span) { return run_until(world.now() + span); }
 
-  /// Runs the faults, and after the healing goes on until the clients are done, for at most
-  /// converge_within.
+  /// Runs the fault phase, heals, and continues until the clients finish or `converge_within`
+  /// elapses.
   const std::optional<Violation>& run() {
     if (!run_for(world.options().chaos)) return checks->violation();
     checks->look(world);

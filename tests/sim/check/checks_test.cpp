@@ -1,4 +1,4 @@
-// All checks together, on worlds as the swarm draws them.
+// All checkers together, on randomly generated worlds.
 #include "sim/check/checks.hpp"
 
 #include "sim/check/clients/log_replay.hpp"

@@ -1,8 +1,5 @@
-// Negative controls: no swarm has a disk that lies about fsync, but a check must notice every loss
-// that such a disk causes.
-//
-// A clock beyond the limit of a lease will be a second control. Until there are leases, all reads
-// use ReadIndex, so no clock can make a reply stale.
+// Negative controls. Random worlds never have a disk that ignores fsync, but the checkers must
+// detect any data loss that such a disk causes.
 #include <string>
 
 #include "sim/scenario/run/claims.hpp"
@@ -14,7 +11,7 @@ namespace {
 
 constexpr u64 kSeeds = 200;
 
-/// Soon after the start all disks lie. Then five writes are acknowledged, and the power fails.
+/// All disks start ignoring fsync. Then five writes are acknowledged, and the power fails.
 Scenario with_lies(const std::string& unsynced) {
   std::string writes;
   for (char key = 'a'; key < 'f'; ++key) {

@@ -1,4 +1,4 @@
-// A property that seldom judges proves little, so each has a floor.
+// A property that is rarely checked proves little, so each must apply to a minimum share of runs.
 #include "sim/check/outcomes.hpp"
 #include "sim/scenario/run/run.hpp"
 #include "tests/catch.hpp"
@@ -12,7 +12,7 @@ TEST_CASE("each property judges at least its floor of the worlds that have its f
   swarm.swarm = true;
   swarm.generator = kGeneratorVersion;
   OutcomeCounts counts;
-  // With a low floor, a hundred worlds have so few cases that chance would decide.
+  // Properties with a low minimum rate need more than 100 worlds for a reliable sample.
   std::array<u64, kCountedProperties.size()> sample{};
   for (std::size_t at = 0; at < sample.size(); ++at) {
     sample[at] = counts.row(at).floor_percent < 10 ? 200 : 100;
@@ -28,7 +28,7 @@ TEST_CASE("each property judges at least its floor of the worlds that have its f
     if (!is_needed) continue;
     Outcomes outcomes = outcomes_of(scenario::run(swarm, seed, nullptr).judged, options, "");
     for (std::size_t at = 0; at < worlds.size(); ++at) {
-      // Worlds that were chosen for another feature would be no fair sample.
+      // Worlds selected for another feature would bias the sample.
       if (worlds[at] > sample[at] || unrun[at] == "no_feature") outcomes[at] = "no_feature";
     }
     counts.add(outcomes);
@@ -41,7 +41,7 @@ TEST_CASE("each property judges at least its floor of the worlds that have its f
     CHECK(row.judged * 100 >= row.runs * row.floor_percent);
     tried += row.runs == 0 ? 0 : 1;
   }
-  CHECK(worlds.size() - tried == 13);  // The tests of users' code have these.
+  CHECK(worlds.size() - tried == 13);  // These are covered by the tests of user code.
 }
 
 TEST_CASE("a property has held, is broken, or has the first excuse that its check gave") {

@@ -1,5 +1,5 @@
-// Steps of nodes, written by hand, for checks that look at steps. Keeps the log of each node and
-// shows it with every step, as a world does.
+// Scripted node steps for testing per-step checkers. Tracks each node's log and passes it to the
+// checker with every step, as the simulator does.
 #pragma once
 
 #include <map>
@@ -15,7 +15,7 @@ class StepScript {
  public:
   Check check;
 
-  /// The sentence of the first violation so far; empty: none.
+  /// The message of the first violation so far, or an empty string.
   [[nodiscard]] std::string sentence() const { return found_ ? found_->sentence : ""; }
   [[nodiscard]] bool broken() const { return found_.has_value(); }
 

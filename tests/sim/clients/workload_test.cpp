@@ -1,4 +1,4 @@
-// What simulated clients ask for.
+// The commands that simulated clients generate.
 #include "sim/clients/workload.hpp"
 
 #include <algorithm>
@@ -106,7 +106,7 @@ TEST_CASE("a client with a pipeline sends several reads or several writes before
     CHECK(client <= options.workload.clients);
     if (operation.process == client) continue;
     at_once += 1;
-    // The client has sent the command before it at the same time.
+    // This command was pipelined with the previous one.
     const auto before = std::ranges::find_if(history.operations(), [&](const Operation& other) {
       return other.process == operation.process - kProcessStep &&
              other.invoked_at == operation.invoked_at;

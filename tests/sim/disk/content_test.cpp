@@ -62,7 +62,7 @@ TEST_CASE_METHOD(Fixture, "Synced data survives a power cut") {
 TEST_CASE_METHOD(Fixture, "A power cut can keep any chosen subset of the unsynced changes") {
   Content before{1536};
   write(before, 0, 512, 2);
-  write(before, 512, 512, 0);  // the same bytes as before: no choice
+  write(before, 512, 512, 0);  // unchanged bytes add no crash outcome
   write(before, 1024, 512, 3);
   REQUIRE(before.dirty_sectors() == 3);
   REQUIRE(before.choices() == 3);  // two sectors, and the length, which was never synced

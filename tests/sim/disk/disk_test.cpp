@@ -25,7 +25,7 @@ constexpr FileId kSegment{FileKind::segment, 1};
 constexpr FileId kOther{FileKind::segment, 2};
 constexpr u64 kSize = 8192;
 
-/// One disk and its schedule, driven by hand.
+/// One manually scheduled disk.
 struct DiskBench {
   explicit DiskBench(u64 seed = 1, DiskOptions options = {})
       : disk(seed, NodeId{1}, options), schedule(seed) {}
@@ -91,7 +91,7 @@ struct DiskBench {
   u64 reads = 0;
 };
 
-/// A bench on which `kSegment` is durable in name and length.
+/// A fixture in which the directory entry and length of `kSegment` are durable.
 DiskBench with_segment(u64 seed = 1, DiskOptions options = {}) {
   DiskBench bench{seed, options};
   bench.issue(Create{.file = kSegment, .size = kSize});
@@ -108,7 +108,7 @@ TEST_CASE("A lane is a FIFO: operations are done one by one, in order") {
   bench.write(kSegment, 0, 1);
   bench.write(kSegment, 0, 2);
   bench.issue(Sync{.file = kSegment});
-  REQUIRE(bench.schedule.size() == 1);  // only the first is in execution
+  REQUIRE(bench.schedule.size() == 1);  // only the first is in flight
   CHECK(bench.finish().sequence == 4);
   CHECK(bench.first(kSegment, 0) == 1);
 }
@@ -361,7 +361,7 @@ TEST_CASE("Only a failed read can excuse a report of damage, also if a script or
 TEST_CASE("Rot flips one bit of a durable page, and reports its place") {
   DiskBench bench = with_segment();
   Prng prng{1, 1, 1};
-  CHECK_FALSE(bench.disk.rot(prng));  // nothing was written: nothing can rot
+  CHECK_FALSE(bench.disk.rot(prng));  // nothing to corrupt yet
   bench.write(kSegment, 0, 0, 4096);
   bench.issue(Sync{.file = kSegment});
   bench.finish_all();
@@ -531,7 +531,7 @@ TEST_CASE("A blemish that is repeated on an equal disk has the same effect") {
       DiskBench told = drawn;
       Prng prng{seed, 1, 1};
       const auto blemished = drawn.disk.blemish(kind, prng);
-      if (!blemished) continue;  // both places were the same
+      if (!blemished) continue;  // source and target were the same
       REQUIRE(told.disk.blemish_like(*blemished));
       CHECK(told.disk.damages() == drawn.disk.damages());
       for (int read = 0; read < 2; ++read) {
@@ -558,7 +558,7 @@ TEST_CASE("A misdirected write goes to another place, and there is only one at a
   CHECK(bench.disk.has_misled());
   Prng prng{1, 1, 1};
   CHECK(!bench.disk.blemish(SectorFaultKind::misdirected_read, prng));
-  bench.write(kSegment, 4096, 9, 4096);  // replaces what went there by mistake
+  bench.write(kSegment, 4096, 9, 4096);  // overwrites the misdirected write
   bench.finish_all();
   CHECK(bench.first(kSegment, 4096) == 9);
   CHECK(bench.first(kSegment, 0) == 0);

@@ -1,4 +1,4 @@
-// A page reads as it was written, packed or open, shared or not.
+// A disk page reads back as written, whether or not it is packed or shared.
 #include "sim/disk/page_bytes.hpp"
 
 #include <algorithm>
@@ -19,7 +19,7 @@ Whole whole(const PageBytes& page) {
   return bytes;
 }
 
-/// Writes `bytes` at `at` of both.
+/// Writes `bytes` at offset `at` of both `page` and `expected`.
 void write(PageBytes& page, Whole& expected, u64 at, Bytes bytes) {
   std::ranges::copy(bytes, page.open() + at);
   std::ranges::copy(bytes, expected.data() + at);

@@ -1,4 +1,4 @@
-// What a read of a blemished page returns, and when a blemish ends.
+// What reads return under a sector fault, and when the fault clears.
 #include "sim/disk/sector_faults.hpp"
 
 #include <algorithm>

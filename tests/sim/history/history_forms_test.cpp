@@ -1,4 +1,4 @@
-// Every form in which Jepsen and Maelstrom write a history means the same as its EDN.
+// Every history format of Jepsen and Maelstrom parses to the same history as its EDN form.
 #include <array>
 
 #include "sim/history/history_text.hpp"
@@ -13,7 +13,7 @@ struct JepsenEvent {
   std::string f;
   std::string value;       // as EDN
   std::string json_value;  // the same as JSON
-  std::string error;       // as the lines have it
+  std::string error;       // as written in the line-based formats
 };
 
 std::vector<JepsenEvent> jepsen_events() {
@@ -73,7 +73,7 @@ std::string as_jepsen_json(bool in_array) {
   return in_array ? text + "]" : text;
 }
 
-/// `before` each event stand the words of a log; without them it is a history.txt.
+/// Prefixes each event with `before`, as in a Jepsen log. An empty prefix gives history.txt.
 std::string as_jepsen_lines(const std::string& before) {
   std::string text;
   for (const JepsenEvent& event : jepsen_events()) {
@@ -92,7 +92,7 @@ std::string with_line_end(std::string_view text, std::string_view end) {
   return changed;
 }
 
-/// The operations of the history, or why it is refused.
+/// The operations of the history, or why it is rejected.
 std::string listing_of(std::string_view text) {
   const auto history = read_history(text);
   if (!history) return std::to_string(history.error().line) + ": " + history.error().what;

@@ -18,7 +18,7 @@ std::string verdict_of(const std::string& text) {
   return std::string{name_of(judge_linearizable(*history).judgement)};
 }
 
-/// Everything in a history that counts, as text.
+/// The significant content of a history, as text.
 std::string content(const History& history) {
   std::string out;
   for (const Operation& operation : history.operations()) {

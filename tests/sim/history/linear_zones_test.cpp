@@ -1,5 +1,5 @@
-// Pairs of values that a key would have had to hold at the same time, compared with a search that
-// tries every order.
+// The zone check, which finds two values that a key would have to hold at once, is compared with a
+// brute-force search.
 #include "sim/history/linear_zones.hpp"
 
 #include "core/base/prng.hpp"
@@ -84,7 +84,7 @@ HistoryBuilder random_registers(u64 seed, u64 size) {
   struct Running {
     bool busy = false;
     OperationId id;
-    std::string read;  // the key; empty: it writes
+    std::string read;  // the key being read; empty for a write
   };
   std::vector<Running> processes(3);
   std::vector<std::string> written[2];

@@ -1,5 +1,4 @@
-// Histories with and without a valid order, and the search compared with one that tries every
-// order.
+// Linearizable and non-linearizable histories, and a comparison with a brute-force search.
 #include "sim/history/linearizability.hpp"
 
 #include <algorithm>
@@ -250,7 +249,7 @@ TEST_CASE("a search that has used up its steps gives no verdict") {
 
 namespace {
 
-/// Appends that all overlap, and a read that no order of them explains. A search has to try all.
+/// Adds concurrent appends and a non-linearizable read, forcing the search to try every order.
 void add_hard_key(HistoryBuilder& h, const std::string& key) {
   std::vector<OperationId> open;
   for (u64 i = 0; i < 16; ++i) {
@@ -410,7 +409,7 @@ class SlowSearch {
     }
   }
   bool linearizable() { return extend(Model{}, 0); }
-  /// Whether there is an order if all other operations may have taken effect or not.
+  /// Whether `some` are linearizable if all other operations are treated as indeterminate.
   bool explains(std::span<const OperationId> some) {
     must_.assign(must_.size(), false);
     for (const OperationId id : some) must_[id.value] = true;
@@ -465,8 +464,8 @@ std::string random_command(Prng& prng) {
   }
 }
 
-/// Operations of four processes that really run one after another. Now and then a second state that
-/// lags behind gives the reply, so only some of these histories have a valid order.
+/// Generates a history of four processes whose operations execute atomically. Some replies come
+/// from a stale replica, so only some of these histories are linearizable.
 HistoryBuilder random_history(u64 seed, u64 size) {
   Prng prng{seed, 0, 0};
   HistoryBuilder h;

@@ -1,4 +1,4 @@
-// The order that the page of a history draws: it is legal, and no other one gets further.
+// The partial linearization shown in the HTML report is valid, and no other one gets further.
 #include <algorithm>
 #include <set>
 
@@ -12,7 +12,7 @@
 namespace snowflk::sim {
 namespace {
 
-/// The hints of the search apply to a register, and the zones too if its values are unique.
+/// Register workloads enable the search heuristics, and unique values also the zone check.
 enum class Commands : u8 { unique_values, few_values, any };
 
 std::vector<std::string> drawn_words(Prng& prng, Commands commands, u64 number) {
@@ -32,7 +32,7 @@ std::vector<std::string> drawn_words(Prng& prng, Commands commands, u64 number) 
   }
 }
 
-/// Four processes ask a store that now and then answers from an old state, or not at all.
+/// Four processes use a store that sometimes replies from stale state, or not at all.
 History drawn_history(u64 seed, Commands commands, u64 size) {
   Prng prng{seed, 0, 0};
   History history;
@@ -60,7 +60,7 @@ History drawn_history(u64 seed, Commands commands, u64 size) {
   return history;
 }
 
-/// The first return of those that are `left`.
+/// The earliest response event among the operations in `left`.
 u64 first_return_of(const History& history, const std::set<OperationId>& left) {
   u64 first = kNoEvent;
   for (const OperationId id : left) first = std::min(first, history.operation(id).returned_event);
@@ -78,7 +78,7 @@ bool comes_next(const History& history, OperationId id, std::set<OperationId>& l
   return operation.outcome != Outcome::failed;
 }
 
-/// The last return that stops an order, found by trying every order.
+/// The latest response event that any partial linearization reaches, by brute force.
 u64 furthest_of_all(const History& history, const std::set<OperationId>& left, const Model& model) {
   u64 furthest = first_return_of(history, left);
   for (const OperationId id : left) {
@@ -91,7 +91,7 @@ u64 furthest_of_all(const History& history, const std::set<OperationId>& left, c
   return furthest;
 }
 
-/// Requires that the order is legal and ends at `stuck`. Returns the return at which it ends.
+/// Requires that the order is valid and ends at `stuck`. Returns the response event that blocks it.
 u64 require_legal(const History& history, const KeyOrder& key) {
   std::set<OperationId> left(key.operations.begin(), key.operations.end());
   Model model;

@@ -18,8 +18,8 @@ void put(std::string& file, const std::vector<std::byte>& payload) {
   file += as_text(payload);
 }
 
-/// The journal of a node that waits for the other members. `wrong`: the input before which another
-/// digest is recorded than that of the effects so far.
+/// Records the journal of a node that is waiting for the other members. An incorrect effects digest
+/// is recorded before input number `wrong`.
 std::string recorded(u64 wrong = UINT64_MAX) {
   const node::Options options = node_options(WorldOptions{}, NodeId{2});
   std::string file{kMark};
@@ -107,7 +107,7 @@ std::vector<Journalled> journals_of(const WorldOptions& options, NodeId id) {
   };
   world.tap_inputs(tap);
   while (const auto record = world.step(VirtualTime{options.chaos.value})) {
-    if (world.host(id).diverged) break;  // No input has changed that state.
+    if (world.host(id).diverged) break;  // Injected divergence is not a journaled input.
     if (record->stepped && record->node == id) {
       add_effects(journals.back().effects, *record->effects);
     }

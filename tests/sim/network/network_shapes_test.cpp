@@ -1,4 +1,4 @@
-// Which links a shape of the network cuts.
+// The links that each partition shape cuts.
 #include "sim/network/network_shapes.hpp"
 
 #include <string>

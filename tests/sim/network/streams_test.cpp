@@ -9,7 +9,7 @@ namespace {
 constexpr NodeId kFirst{1};
 constexpr NodeId kSecond{2};
 
-/// Two running nodes, and what they are told, in order.
+/// Two running nodes, and the stream events that they receive, in order.
 struct Bench {
   Bench() { streams.poke(kFirst, schedule, {}); }
 

@@ -1,4 +1,4 @@
-// The page of a run that fails in a trial ends with the copy in which it has failed.
+// If a run fails in a probe on a copy of the world, its HTML report ends with that copy.
 #include "sim/page/columns.hpp"
 #include "sim/scenario/run/run_state.hpp"
 #include "sim/systems/full/probes/quiescent_probe.hpp"

@@ -1,4 +1,4 @@
-// An action keeps the past, and gives a file that a plain run repeats.
+// A playground action leaves earlier events unchanged, and yields a replayable scenario file.
 #include "sim/play/playground.hpp"
 
 #include <cstring>
@@ -33,7 +33,7 @@ struct Shown {
   std::string columns;
 };
 
-/// The moment and the digest of each event before the healing.
+/// The time and digest of each event before the faults are healed.
 struct EventDigests final : scenario::Watcher {
   explicit EventDigests(const std::string& text) {
     const scenario::Scenario parsed = *scenario::parse(text);

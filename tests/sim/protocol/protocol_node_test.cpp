@@ -1,4 +1,4 @@
-// Scenarios with protocol nodes.
+// Scenarios with Raft-only nodes.
 #include <fstream>
 #include <sstream>
 

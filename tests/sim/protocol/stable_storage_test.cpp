@@ -1,4 +1,4 @@
-// What a crash leaves of the writes of a protocol node.
+// Which writes of a Raft-only node survive a crash.
 #include "sim/systems/light/stable_storage.hpp"
 
 #include <set>

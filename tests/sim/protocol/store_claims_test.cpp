@@ -1,4 +1,4 @@
-// Worlds stay within the claims of a store, and use all that it claims.
+// Generated worlds inject every fault in a store's declared fault model, and no other.
 #include <set>
 
 #include <fmt/format.h>
@@ -14,7 +14,7 @@ namespace {
 using std::chrono_literals::operator""ms;
 using std::chrono_literals::operator""s;
 
-/// It numbers its messages and writes, and names each fault that it notices as a state.
+/// A store that numbers its messages and writes, and reports observed faults as coverage points.
 class Witness {
  public:
   static constexpr std::array messages{"beat"};
@@ -23,7 +23,7 @@ class Witness {
       : start_(start), life_(host.random(1 << 30)), due_(host.now()) {
     if (start.restarted) host.reached("restarts");
     host.recovering(start.restarted);
-    // Each beat writes a name, and then removes the one before.
+    // Each tick writes a new key and then removes the previous one.
     if (start.stored.size() > 2) host.fail("the writes are not durable in their order");
     for (const auto& [name, value] : start.stored) host.remove(name);
     host.set_timer("cancelled", 1ms);
@@ -57,7 +57,7 @@ class Witness {
   u64 life_;
   u64 sent_ = 0;
   stores::Time due_;
-  std::map<u64, std::set<u64>> got_;  // by the life of their sender
+  std::map<u64, std::set<u64>> got_;  // by the sender's incarnation
 };
 
 struct ClaimingStore {
@@ -75,7 +75,7 @@ struct ClaimingStore {
   AnyProtocol tested = protocol_of<Witness>();
 };
 
-/// What witnesses notice in drawn worlds, and in those that a hunt makes of them.
+/// The faults observed in random worlds, and in the variants that a hunt derives from them.
 std::string noticed_within(const stores::Survives& survives) {
   const ClaimingStore claiming{survives};
   std::set<std::string> noticed;
@@ -85,7 +85,7 @@ std::string noticed_within(const stores::Survives& survives) {
     recipe.forks.push_back({.event = 50, .seed = seed, .fault_at = 1});
     const auto result = claiming.run(scenario_text({.user_code = &claiming.tested}, recipe));
     CAPTURE(seed, result.violation.value().sentence, result.violation.value().details);
-    CHECK(result.violation.value().property == "convergence");  // It answers nobody.
+    CHECK(result.violation.value().property == "convergence");  // This store never replies.
     CHECK(!result.exceeds_model);
     for (const auto& [name, count] : result.reached) noticed.insert(name);
   }

@@ -6,7 +6,7 @@
 
 namespace snowflk::sim::scenario {
 
-/// `members`: the whole file except its story. Fails the test if they are invalid.
+/// Parses a scenario from its JSON `members`, adding "story". Fails the test if it is invalid.
 inline Scenario scenario_of(const std::string& members) {
   auto scenario = parse(R"({"story": "s", )" + members + "}");
   if (!scenario) FAIL(describe(members, scenario.error()));

@@ -1,4 +1,4 @@
-// Every scenario of the tree can be repeated. Expectations that are not met are reported.
+// Every bundled scenario is deterministic. Unmet expectations are reported.
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
@@ -53,7 +53,7 @@ TEST_CASE("a seed gives the same digest every time, and another seed gives anoth
   }
 }
 
-/// Runs `steps` in a cluster of three whose n1 leads. Returns the violation; empty: none.
+/// Runs `steps` in a cluster of three whose n1 leads. Returns the violation, or empty if none.
 std::string sentence_of(const std::string& steps) {
   const auto scenario = parse(R"({"story": "s", "by_hand": ["timers"], "script": [
     {"until": {"role": {"1": "follower", "2": "follower", "3": "follower"}}}, {"until": "idle"},

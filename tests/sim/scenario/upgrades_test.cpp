@@ -1,5 +1,4 @@
-// Versions in a scenario: how they are written and told, and how runs with upgrades are recorded
-// and shrunk.
+// Protocol versions in scenarios: syntax, story output, and recording and shrinking of upgrades.
 #include <algorithm>
 
 #include "sim/scenario/coverage/ledger.hpp"
@@ -167,7 +166,7 @@ TEST_CASE("a recorded run of mixed versions delivers the same frames again") {
       CHECK(again.newer == first.newer);
       CHECK(again.older == first.older);
       CHECK(again.foreign == first.foreign);
-      // The recorder omits damaged frames of newer kinds. They are refused like all damaged ones.
+      // The recorder omits damaged frames of newer kinds. They are rejected like all damaged ones.
       CHECK(again.damaged <= first.damaged);
       CHECK(again.damaged + 5 > first.damaged);
       const auto upgrades =
@@ -179,7 +178,7 @@ TEST_CASE("a recorded run of mixed versions delivers the same frames again") {
 }
 
 TEST_CASE("the shrinker removes upgrades that a failure does not need") {
-  // Disks that lie fail in any version.
+  // Disks that ignore fsync cause a violation in any version.
   const Scenario scenario = scenario_of(R"("duration": "3s", "disk": {"lying_sync": "100%"},
     "versions": {"1": 1},
     "faults": {"power_cut_every": "900ms", "down_mean": "100ms", "upgrade_every": "2s"},

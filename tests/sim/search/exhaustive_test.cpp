@@ -1,4 +1,4 @@
-// All states of small worlds: how many there are, and that the number of workers does not matter.
+// Exhaustive model checking: state counts, which must not depend on the number of workers.
 #include <atomic>
 #include <cstring>
 #include <thread>

@@ -64,7 +64,7 @@ TEST_CASE("the recording of a random world runs from its file as it does in memo
     const Recording recording = recorder.recording(*scenario, options, false);
     Inputs again{nullptr};
     const auto in_memory = scenario::run_in(recording.scenario, recording.options, &again);
-    // A wake that is not due moves the node's clock ahead, which no lease survives.
+    // Firing a timer early advances the node's clock, which would break lease safety.
     const Recording due = options.node.leases ? with_wakes_if_due(recording) : recording;
     CHECK_FALSE(scenario::run_in(due.scenario, due.options, nullptr).violation);
     if (first.of_nodes == again.of_nodes) whole += 1;
@@ -76,8 +76,8 @@ TEST_CASE("the recording of a random world runs from its file as it does in memo
   CHECK(whole * 2 >= worlds);
 }
 
-// A client that leaves with all its answers is not recorded, and that moves a deadline now and
-// then.
+// The disconnect of a client with no pending requests is not recorded, which occasionally shifts a
+// timer deadline.
 TEST_CASE("with the times of its reads, most runs are repeated input by input") {
   const auto scenario =
       scenario::parse(R"({"story": "Any.", "swarm": true, "generator": 4, "duration": "4s"})");

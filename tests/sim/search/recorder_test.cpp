@@ -16,16 +16,16 @@
 namespace snowflk::sim::search {
 namespace {
 
-/// What each disk has gone through by the end of a run, and how wrong each wall clock is.
+/// The faults that each disk has suffered by the end of a run, and each wall clock's error.
 struct Traces {
   std::vector<std::vector<DiskDamage>> damages;
   std::vector<u64> bad_sector_reads;
   std::vector<bool> misled;
   std::vector<i64> wall_offsets;
-  std::vector<u64> sectors_at_risk;  // found by power cuts: shows what was written, and when
+  std::vector<u64> sectors_at_risk;  // unsynced sectors at power cuts; reflects write timing
   std::vector<u64> commits;
   std::vector<u64> used_bytes;
-  u64 damaged = 0;  // frames
+  u64 damaged = 0;  // corrupted frames
   friend bool operator==(const Traces&, const Traces&) = default;
 };
 
@@ -214,12 +214,12 @@ TEST_CASE("partial reads and damaged frames are recorded") {
   if (!scenario) FAIL(scenario::describe("parts", scenario.error()));
   u64 short_reads = 0;
   u64 damaged = 0;
-  int surplus = 0;  // of equal runs over unequal ones
+  int surplus = 0;  // matching runs minus differing runs
   for (u64 seed = 1; seed <= snowflk::testing::cases_of(11, 11, 31); ++seed) {
     INFO("seed " << seed);
     const Twice times = run_twice(*scenario, seed, as_it_was, Reads::by_hand);
     CHECK(times.first == times.again);
-    // If reads take no time, a partial one may end its node before a message that it had answered.
+    // With instant reads, a short read may stop the node before a message it originally answered.
     const Twice hasty = run_twice(*scenario, seed);
     surplus += hasty.first == hasty.again ? 1 : -1;
     short_reads += times.short_reads;

@@ -1,4 +1,4 @@
-// Parts of a schedule run by themselves, and the rest stays as exact as it was.
+// Shrinking hands parts of a schedule back to the simulator, and leaves the rest scripted.
 #include <algorithm>
 
 #include "sim/search/release.hpp"

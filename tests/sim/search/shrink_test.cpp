@@ -1,5 +1,4 @@
-// A failed run becomes a recording, the recording becomes small, and its file fails in the same
-// way.
+// A failing run is recorded and shrunk, and the resulting file fails in the same way.
 #include <unistd.h>
 
 #include <algorithm>
@@ -15,7 +14,7 @@
 namespace snowflk::sim::search {
 namespace {
 
-/// The core is sound. What fails here are disks whose syncs do nothing, when the power fails.
+/// Fails without a bug in the core: the disks ignore fsync, and the power is cut.
 scenario::Scenario of_lying_disks() {
   const auto scenario = scenario::parse(R"({
     "story": "Disks that lie about their syncs, and lose power.", "nodes": 3, "duration": "3s",
@@ -382,8 +381,8 @@ TEST_CASE("node options are reset one number at a time, never to a value that no
   recording.options.node.batch_bytes_max = 1 << 18;
   recording.options.node.entries_per_message_max = 1;
   const std::vector<Recording> quieter = quieter_nodes(recording);
-  // The election timeouts, the batches and the entries. Segments of 256 KiB would be too small for
-  // the batch.
+  // One candidate each for the election timeouts, the batch size and the entries per message. There
+  // is none for the segment size, because 256 KiB would not hold a batch.
   REQUIRE(quieter.size() == 3);
   CHECK(quieter[2].options.node.entries_per_message_max == 1024);
   CHECK(quieter[1].options.node.batch_bytes_max == 64U << 10U);

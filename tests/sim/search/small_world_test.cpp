@@ -1,5 +1,5 @@
-// A small world keeps its promises: it is the same under other names, after encoding and decoding,
-// and compared with real nodes; and its checks find violations.
+// The model checker's abstract state is invariant under node renaming, survives serialization, and
+// agrees with full nodes. Its checks detect violations.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -22,11 +22,11 @@ constexpr Bounds kRich{.terms = 3,
                        .overtakes = 1,
                        .heartbeats = 1};
 
-/// Three founders and two newcomers.
+/// Three initial members and two joining nodes.
 constexpr Bounds kChanging{
     .nodes = 5, .terms = 3, .entries = 1, .crashes = 1, .changes = 3, .newcomers = 2};
 
-/// A random walk through the world, with the nodes' own names.
+/// A random walk through the state space, without symmetry reduction.
 class Walk {
  public:
   Walk(const Bounds& bounds, u64 seed) : bounds_(bounds), stepper_(bounds), draw_(seed, 0, 0) {
@@ -197,12 +197,12 @@ TEST_CASE("while members change, renaming and encoding do not affect the next st
 }
 
 TEST_CASE("crashes are dealt to founders and to newcomers in every way") {
-  // Both to one founder or one newcomer; to two founders, two newcomers, or one of each.
+  // Both crashes go to one initial member or one joining node, to two of a kind, or one to each.
   CHECK(first_worlds({.nodes = 4, .crashes = 2, .changes = 1, .newcomers = 2}).size() == 5);
   CHECK(first_worlds({.nodes = 4, .crashes = 2}).size() == 2);
 }
 
-// With --old-messages, no message may be forgotten that could have made a difference.
+// With --old-messages, only messages that can have no effect may be discarded.
 TEST_CASE("a forgotten message would have had no effect") {
   Bounds bounds = kRich;
   bounds.old_messages = true;
@@ -217,7 +217,7 @@ TEST_CASE("a forgotten message would have had no effect") {
           for (const SmallMessage& message : step.before.links[from][to]) {
             const SmallWorld::Link& left = step.after.links[from][to];
             if (std::ranges::find(left, message) != left.end() || from == to) continue;
-            // Puts the message back, alone on its link, whether it was taken or forgotten.
+            // Reinserts the message, alone on its link, whether it was delivered or discarded.
             SmallWorld again = step.after;
             again.links[from][to] = {};
             again.links[from][to].push(message);
@@ -242,7 +242,7 @@ TEST_CASE("a forgotten message would have had no effect") {
 // Real nodes with disks, a network and recovery take the same path, and must end in the same state.
 TEST_CASE("real nodes that take the same path end in the same state") {
   Bounds bounds = kRich;
-  bounds.heartbeats = 0;  // they need real time, which a small world does not have
+  bounds.heartbeats = 0;  // the abstract model has no clock
   u64 said = 0;
   for (u64 seed = 1; seed <= 120; ++seed) {
     Walk walk{bounds, seed};

@@ -1,4 +1,4 @@
-// A story says how a client's command has ended, and why it failed.
+// A story reports the outcome of each client command, and why it failed.
 #include "tests/sim/story/teller.hpp"
 
 namespace snowflk::sim::story {

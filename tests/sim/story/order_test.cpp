@@ -1,4 +1,4 @@
-// The lines of a story are in the order of time, including those that were held back and counted.
+// Story lines are in chronological order, including those buffered to count repeats.
 #include <algorithm>
 #include <filesystem>
 
@@ -8,7 +8,7 @@
 namespace snowflk::sim::story {
 namespace {
 
-/// The first line whose time is earlier than that of the line above it; empty: none.
+/// The first line whose time is earlier than that of the line above it, or empty if none.
 std::string first_fall(const std::string& story) {
   std::istringstream lines{story};
   std::string line;
@@ -39,7 +39,7 @@ TEST_CASE("time never goes back in a story, whatever the scenario") {
   CHECK(stories > 100);
 }
 
-/// Tells events of nodes without a run.
+/// Produces a story from hand-written node events.
 class OrderFixture {
  public:
   OrderFixture() : world_(WorldOptions{}), story_(Style{}, text) {}

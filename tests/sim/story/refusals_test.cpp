@@ -1,4 +1,4 @@
-// A refusal is told with its reason: §5.2, §5.3, §5.4.1, and the thesis' pre-vote.
+// A story gives the reason for each rejection: §5.2, §5.3, §5.4.1, and the thesis' pre-vote.
 #include "tests/sim/story/teller.hpp"
 
 namespace snowflk::sim::story {
@@ -15,7 +15,7 @@ TEST_CASE("a voter refuses a second candidate and says whom it voted for") {
 
 TEST_CASE("a voter refuses a candidate whose log is behind, and says so") {
   const std::string text = told(file("replication/figure7.json"), 3);
-  // (c) and (d), but no other node.
+  // Only followers (c) and (d) of Figure 7 reject the vote request.
   CHECK(has(text,
             "n4    follower          8  refuses its vote to n1 in term 8: its own log is more up "
             "to date"));

@@ -1,4 +1,4 @@
-// A reader who knows the paper can follow a story: it tells entries, commits and logs.
+// A story (a run's readable event log) describes entries, commits and logs in the paper's terms.
 #include <algorithm>
 
 #include "sim/base/text/command_text.hpp"

@@ -14,7 +14,7 @@
 
 namespace snowflk::sim::story {
 
-/// Tells all of a run.
+/// Collects the story of a whole run.
 class Teller final : public scenario::Watcher {
  public:
   explicit Teller(bool every_operation)
@@ -48,7 +48,7 @@ inline std::string read_scenario(const std::filesystem::path& path) {
   return text.str();
 }
 
-/// "election/split_vote.json"
+/// Reads a file under scenarios/, such as "election/split_vote.json".
 inline std::string file(const std::string& name) {
   return read_scenario(std::filesystem::path{SNOWFLK_SOURCE_DIR} / "scenarios" / name);
 }

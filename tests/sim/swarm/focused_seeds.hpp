@@ -1,4 +1,4 @@
-// The seeds to which generator versions 8 and 9 give a focus in place of the faults that they drew.
+// The seeds for which generator versions 8 and 9 replace the random faults with a fault profile.
 #pragma once
 
 #include "sim/base/random.hpp"

@@ -1,4 +1,4 @@
-// What a seed draws in each mode and each generator version.
+// The options generated from a seed, in each mode and generator version.
 #include "sim/swarm/swarm.hpp"
 
 #include <string>
@@ -16,7 +16,7 @@ constexpr u64 kDrawn = 500;
 TEST_CASE("within the bounds only a minority of disks is damaged, and no sector becomes garbage") {
   for (u64 seed = 1; seed <= kDrawn; ++seed) {
     const WorldOptions options = swarm_options(seed);
-    // From minor 5 on, a single node serves with damaged values.
+    // Since protocol version 5, a single node keeps serving despite corrupt values.
     const bool alone = options.nodes == 1 && options.node.minor >= 5;
     CHECK((alone || options.faults.rot_nodes_max * 2 < options.nodes));
     CHECK(options.disk.garbage_ppm == 0);
@@ -56,7 +56,7 @@ std::string as_drawn(const WorldOptions& options) {
   return text + std::to_string(options.nodes) + " " + std::to_string(options.chaos.value);
 }
 
-/// The same without the faults that version 2 added.
+/// All fields of `options` as text, without the faults that generator version 2 added.
 std::string as_the_first_drew(WorldOptions options) {
   FaultOptions& faults = options.faults;
   faults.shape_every = faults.swizzle_every = faults.drift_change_every = Duration{0};
@@ -131,7 +131,7 @@ TEST_CASE("generator version 5 only adds to what version 4 draws") {
     leave_out += fifth.faults.left_out_max != 0 ? 1 : 0;
     fifth.faults.left_out_max = 0;
     CHECK(fourth.faults.upgrade_every == Duration{0});
-    CHECK(fifth.faults.upgrade_ahead_max == 1);  // all understand each other
+    CHECK(fifth.faults.upgrade_ahead_max == 1);  // all versions are compatible
     if (fifth.faults.upgrade_every != Duration{0}) upgrade += 1;
     fifth.faults.upgrade_every = {};
     CHECK((fifth.faults.bad_sector_meta_ppm == 0 || fifth.faults.bad_sector_every != Duration{0}));
@@ -171,7 +171,7 @@ TEST_CASE("generator version 6 makes some worlds calm, and draws the others like
   CHECK(calm < kDrawn / 12);
 }
 
-/// Whether version 8 draws another world in place of this seed's.
+/// Whether generator version 8 may replace this seed's world with a fault profile.
 bool is_of_a_kind(u64 seed) { return may_have_early_focus(seed, swarm_options(seed, 7).nodes); }
 
 TEST_CASE("generator version 8 only adds to what version 7 draws") {

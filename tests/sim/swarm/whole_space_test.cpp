@@ -1,4 +1,4 @@
-// The newest generator draws every option, every setting and every command.
+// The latest generator covers every option, setting and command.
 #include <map>
 #include <set>
 #include <string>
@@ -25,8 +25,8 @@ TEST_CASE("every option of a world has different values in different worlds") {
     add_all(world.network, world.disk, world.clock, world.faults, world.workload, world.node);
   }
   for (const BoundRow& row : kBoundRows) CHECK(values.contains(row.field.name));
-  values.erase("lying_sync_ppm");       // No store can keep its promises on such a disk.
-  values.erase("compacts_on_request");  // It is for scripts, and no server has it.
+  values.erase("lying_sync_ppm");       // No store is durable on such a disk.
+  values.erase("compacts_on_request");  // Only for scripts; not a server setting.
   values.erase("older_starts");         // It needs a user's type with versions.
   for (const auto& option : values) {
     CAPTURE(option.first);
@@ -39,7 +39,7 @@ TEST_CASE("every setting of a node differs between worlds") {
   u64 mixed = 0;
   for (u64 seed = 1; seed <= 1000; ++seed) {
     const WorldOptions world = swarm_options(seed);
-    // A new setting stops this line from compiling. Let worlds draw it, and add it below.
+    // A new setting stops this line from compiling. Randomize it in the generator and add it below.
     const auto [type, cluster, self, voters, joins, bootstrap, trusts_state, election_min,
                 election_max, heartbeat, park, scrub, request, segment, batch, cache, leases, drift,
                 bounds, quorum, sticky, joint, introduces, version, first_version, compacts,
@@ -59,7 +59,7 @@ TEST_CASE("every setting of a node differs between worlds") {
   CHECK(mixed > 100);
 }
 
-/// By command: the short words that its calls had.
+/// The short arguments generated for each command.
 std::map<std::string, std::set<std::string>> drawn_words() {
   std::map<std::string, std::set<std::string>> drawn;
   std::vector<std::string> words;

@@ -1,4 +1,4 @@
-// Time travel: restores the world at any event of a run, including what a script did to it by hand.
+// Time travel: restores the world at any event of a run, including the effects of script steps.
 #include "sim/timeline/timeline.hpp"
 
 #include <string>
@@ -14,7 +14,7 @@
 namespace snowflk::sim::timeline {
 namespace {
 
-/// Keeps digests of the worlds that it sees, and passes everything on.
+/// Records a digest of each world state, and forwards all callbacks.
 class Witness final : public scenario::Watcher {
  public:
   explicit Witness(Timeline& timeline) : timeline_(&timeline) {}

@@ -1,4 +1,4 @@
-// The lines for TLC: they contain every variable of every server, and no server receives a message
+// The trace exported for TLC has every variable of every server, and no server receives a message
 // that was not sent.
 #include "sim/trace_file/tla.hpp"
 
@@ -34,7 +34,7 @@ std::vector<json> lines_of(const std::string& text) {
   return lines;
 }
 
-/// A server as the lines describe it.
+/// A server's state, reconstructed from the exported trace.
 struct Told {
   u64 term = 0;
   u64 vote = 0;
@@ -122,7 +122,7 @@ TEST_CASE("the lines for TLC have refused votes, and every term that was receive
   // Pre-vote makes a refused vote rare, so this may take more than four worlds.
   for (u64 seed = 1; seed <= 4 || (seed <= 40 && (refused == 0 || terms == 0)); ++seed) {
     World world{swarm_options(seed, 10)};
-    std::set<std::string> requests;  // that were handled
+    std::set<std::string> requests;  // handled requests
     const auto lines = lines_of(written(world, seconds(8)));
     for (std::size_t at = 1; at < lines.size(); ++at) {
       const json& line = lines[at];

@@ -1,4 +1,4 @@
-// The engine runs any System: one that it has never heard of gets faults, copies and checks.
+// The engine is generic: a custom `System` also gets fault injection, copying and checkers.
 #include "sim/scenario/run/run_state.hpp"
 #include "sim/scenario/run/twice.hpp"
 #include "sim/state/visitor.hpp"

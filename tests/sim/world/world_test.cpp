@@ -175,7 +175,7 @@ TEST_CASE("A trap kills a node right after the effect that it names") {
   ScriptControls{world}.arm_trap(
       Trap{.node = NodeId{2}, .effect = "sync", .nth = 3, .before = false});
   bool fired = false;
-  EventId unheard;  // the last sync that was done without the node being told
+  EventId unheard;  // the last sync whose completion the node never saw
   while (const auto record = world.step(VirtualTime{seconds(5).value})) {
     const auto* done = std::get_if<DiskOpFinished>(&record->what);
     if (done != nullptr && done->action == DiskActionKind::sync && !record->stepped) {
@@ -325,7 +325,7 @@ TEST_CASE("Each class of faults is on in a quarter to three quarters of generato
     const WorldOptions options = swarm_options(seed, 9);
     REQUIRE_FALSE(invalid(options));
     REQUIRE(options.seed == seed);
-    if (may_have_early_focus(seed, options.nodes)) continue;  // These have few classes each.
+    if (may_have_early_focus(seed, options.nodes)) continue;  // Profiles use few fault classes.
     drawn += 1;
     on["loss"] += options.network.loss_ppm != 0 ? 1 : 0;
     on["flip"] += options.network.flip_ppm != 0 ? 1 : 0;

@@ -1,10 +1,10 @@
-// Signals to commands that run long: they end soon, with what they have, and leave no process.
+// On a signal, long-running commands exit promptly with partial results and leak no process.
 #include "tests/tools/started.hpp"
 
 namespace snowflk::testing {
 namespace {
 
-/// A command ends within two seconds. Other tests may keep the machine busy.
+/// A command should exit within two seconds. The rest is margin for a busy machine.
 constexpr int kSoonMs = 8000;
 
 /// A failure that takes seconds to shrink: disks report syncs that they did not do.
@@ -21,7 +21,7 @@ using Words = std::vector<std::string>;
 
 struct Long {
   Words words;
-  int exit;  // after a request to stop
+  int exit;  // expected exit code when interrupted
 };
 
 /// Each command works on a run that lasts for hours.
@@ -76,7 +76,7 @@ TEST_CASE("a signal ends sim shrink soon, and the smallest scenario so far is in
   const Started started{
       scratch,
       {"sim", "shrink", "lies.json", "--seed", "1", "--out", "s.json", "--page", "s.html"}};
-  // The file is written now and then, so that a search that is killed leaves something too.
+  // The file is saved periodically, so even a killed search leaves a result.
   for (int waited = 0; waited < 3000 && !std::filesystem::exists(scratch.path("s.json"));
        ++waited) {
     REQUIRE(!started.all_end_within(20));

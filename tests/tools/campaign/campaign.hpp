@@ -36,7 +36,7 @@ inline host::ShardIdentity identity_of(u64 shard, const std::string& build = "1"
                              .twice_ppm = 0};
 }
 
-/// What the results files at `paths` come to.
+/// Merges the results files at `paths`.
 inline host::Merged merged_of(const std::vector<std::string>& paths) {
   host::Merged merged;
   for (const std::string& path : paths) {

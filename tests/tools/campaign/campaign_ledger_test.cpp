@@ -1,5 +1,5 @@
-// A campaign names the passes that prove less, and counts in its ledger what was tried: the same as
-// `sim swarm --ledger`, each seed once.
+// A campaign reports passing seeds whose checks were skipped or inconclusive. Its fault coverage
+// matches that of `sim swarm --ledger`, counting each seed once.
 #include <signal.h>
 
 #include <algorithm>
@@ -57,7 +57,7 @@ std::string changed(std::string text, const std::string& from, const std::string
   return text.replace(at, from.size(), to);
 }
 
-/// The count of "loss x election" in what `sim swarm --ledger` wrote.
+/// The count for a `pair` such as "loss x election" in the output of `sim swarm --ledger`.
 u64 count_in(const std::string& json, const std::string& pair) {
   const std::size_t middle = pair.find(" x ");
   const auto fault = json.find("\"" + pair.substr(0, middle) + "\":{");
@@ -91,8 +91,8 @@ ShardIdentity ledger_identity(u64 shard, u32 ledger = 3) {
 
 const std::vector<std::string> kWays{"loss x <rest>", "wipe x rest", "core/a.cpp:1 never holds: x"};
 
-/// A results file of a shard whose first `ran` seeds passed, the first two of them excused and the
-/// second undecided too.
+/// A results file of a shard whose first `ran` seeds passed. The first two had a check skipped, and
+/// the second was also inconclusive.
 std::string ledger_results(const ShardIdentity& identity, u64 ran, const std::vector<u64>& ledger) {
   const u64 first = snowflk::host::seeds_of(identity).first;
   ShardTotals so_far{.ran = 2, .passed = 2, .digests = {}, .excused = 2, .undecided = 1};
@@ -167,7 +167,7 @@ TEST_CASE("a ledger of shards that were killed, resumed and merged twice counts 
   const std::string whole = read_whole(scratch.path("whole/k/shard-00000-of-00001/results.ndjson"));
   CHECK(timeless(read_whole(results_path(scratch, "k"))) == timeless(whole));
 
-  // The same holds for every prefix of the file, also one that ends in the line of ways.
+  // The same holds for every prefix of the file, even one cut in the line of coverage point names.
   Prng prng{3, 0, 0};
   const std::size_t begin = whole.find('\n') + 1;
   const std::size_t ways = whole.find('\n', begin) + 1;
@@ -232,7 +232,7 @@ TEST_CASE("a line that contradicts what it counts is refused") {
   CHECK(contains(why(R"("undecided":[2])", R"("undecided":[3])"), "r:3: " + elsewhere));
   CHECK(contains(why(R"("undecided":[2])", R"("undecided":[0])"), "r:3: " + elsewhere));
   const std::string no_line = "r:3: this is no line of a campaign's results";
-  CHECK(contains(why(R"("excused":2)", R"("excused":3)"), no_line));  // of two
+  CHECK(contains(why(R"("excused":2)", R"("excused":3)"), no_line));  // only two seeds have run
   CHECK(contains(why(R"("undecided":1)", R"("undecidee":1)"), no_line));
   CHECK(contains(why("[5,0,2]", "[5,0]"), no_line));
   CHECK(contains(why("[5,0,2]", "[5,0,2,1]"), no_line));
@@ -243,7 +243,7 @@ TEST_CASE("a line that contradicts what it counts is refused") {
   CHECK(contains(why(R"("ledger":3)", R"("ledger":2)"),
                  "r:2: this does not say what the ledger counts"));
 
-  // A failed seed cannot be among the passes, and all others were run since the line before.
+  // A listed passing seed must not have failed, and must have run since the previous line.
   const ShardIdentity identity = ledger_identity(0, 0);
   ShardTotals so_far{.ran = 3, .passed = 2, .failed = 1, .digests = {}, .excused = 1};
   const CampaignFailure failure{.seed = 3,
@@ -279,7 +279,7 @@ TEST_CASE("merged ledgers are a union, and name what they count once for each ca
   std::vector<std::string> files;
   files.push_back(scratch.file("a", ledger_results(ledger_identity(0), 100, {5, 0, 0})));
   files.push_back(scratch.file("b", ledger_results(ledger_identity(1), 90, {1, 0, 7})));
-  files.push_back(scratch.file("c", begin_line(ledger_identity(2), 1) + "\n"));  // killed then
+  files.push_back(scratch.file("c", begin_line(ledger_identity(2), 1) + "\n"));  // header only
   files.push_back(scratch.file("d", ledger_results(ledger_identity(1, 0), 100, {})));
   const std::string once = to_text(merged_of(files));
   std::ranges::reverse(files);

@@ -1,4 +1,4 @@
-// Merging what shards found: the order, the steps and duplicates do not matter.
+// Merging shard results is commutative, associative and idempotent.
 #include <algorithm>
 
 #include "sim/host/campaign/campaign_report.hpp"
@@ -73,7 +73,7 @@ TEST_CASE("lines of a campaign are read as they were written, and other lines ar
     CHECK(!parse_progress(line, identity));
     CHECK(!parse_begin(line));
   }
-  totals.passed = 3;  // more than there were
+  totals.passed = 3;  // more than were run
   CHECK(!parse_progress(progress_line({.so_far = totals}), identity));
   std::string negative = begin_line(identity, 5);
   negative.replace(negative.find("\"begun_s\":5"), 11, "\"begun_s\":-5");

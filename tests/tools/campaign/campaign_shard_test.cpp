@@ -146,11 +146,11 @@ TEST_CASE("exactly the given share of a million seeds in a row is run twice, eve
 
 TEST_CASE("a run that differs the second time is reported with its seed and both digests") {
   SearchDriver driver{kLibraryPolicy};
-  u64 calls = 0;  // of the worker process: it has a copy
+  u64 calls = 0;  // each worker process has its own copy
   const auto run_seed = [&](u64 seed, const sim::scenario::RunManner&) {
     Finished run;
     run.result.seed = seed;
-    // Uninitialised memory, or an order by addresses, would have this effect.
+    // Simulates nondeterminism, as from uninitialised memory or ordering by address.
     run.result.digest = Digest{.high = seed, .low = seed == 39 ? calls += 1 : 0};
     return run;
   };
@@ -175,7 +175,7 @@ TEST_CASE("a run that differs after its world was copied is reported with its se
   const auto run_seed = [&](u64 seed, const sim::scenario::RunManner& manner) {
     Finished run;
     run.result.seed = seed;
-    // The copy has lost something that no event shows yet.
+    // Simulates a world copy that lost state without affecting any event yet.
     if (manner.with_state) run.result.state = Digest{.high = 1, .low = manner.copied_every};
     return run;
   };

@@ -48,7 +48,7 @@ TEST_CASE("a campaign that finds failures ends with 42, prints each, and keeps s
   CHECK(contains(ran.out, "expectation does not hold: $.expect.leader (line 2): "));
   CHECK(contains(ran.out, "to repeat it: snowflk sim run sometimes.json --seed "));
   const auto files = kept(scratch.path("campaigns/b/shard-00000-of-00001"));
-  // The results, and four traces with their pages: all failures are of one kind.
+  // The results file, and four traces with their HTML reports: all failures are of one kind.
   CHECK(files.size() == 9);
   for (const auto& [name, text] : files) {
     if (!name.ends_with(".trace")) continue;
@@ -116,8 +116,8 @@ TEST_CASE("a campaign that is killed again and again ends with the bytes of one 
   int exit = -1;
   while (exit < 0) {
     const Started started{scratch, arguments};
-    // The time of the kill is drawn, so that it meets every part of the work. Each try may take
-    // longer than the last, so that the loop ends on a machine of any speed.
+    // Kill at a random time, to hit every phase of the work. The limit grows with each attempt, so
+    // that the loop terminates on a machine of any speed.
     const u64 after_us = prng.below(40'000 + static_cast<u64>(kills) * 2'000);
     std::this_thread::sleep_for(std::chrono::microseconds{after_us});
     started.kill(kills % 5 == 4 ? SIGTERM : SIGKILL);
@@ -201,7 +201,7 @@ TEST_CASE("results of another campaign, and foreign files, are refused and stay 
   CHECK(contains(refused.err, "results.ndjson:2: this is no line of a campaign's results\n"));
   CHECK(read_whole(path) == rotten);
 
-  // This has no end of line, as a torn first line has none. It is foreign all the same.
+  // This lacks a newline, like a torn first line, but must still be recognized as a foreign file.
   const std::string notes = "my precious notes, no newline";
   std::ofstream{path, std::ios::binary} << notes;
   const Ran foreign = snowflk(scratch, line + "1..70");

@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
-# tools/campaign/slurm.sbatch under a real Slurm: munged, slurmctld and slurmd of this machine, on
-# ports of their own, in a directory of their own, ended by their process ids.
+# Runs tools/campaign/slurm.sbatch under a real Slurm. It starts munged, slurmctld and slurmd with
+# private ports and a private directory, and kills them by PID.
 #
 # usage: slurm_campaign.sh SNOWFLK       the command to run; as root, as slurmd must run
 #
-# An array of four shards, of which one is told that its time is over and one is requeued while it
-# runs: both go on, and in the end the results are those of a campaign that Slurm had no hand in. An
-# array that finds failures ends with 42 and is not run again.
-# Exit: 0 so it is, 1 it is not, 77 there is no Slurm here, or this is not root.
+# In a job array of four shards, one gets the time limit signal and one is requeued while running.
+# Both must resume, and the results must match those of a campaign run without Slurm. An array that
+# finds failures exits with 42 and is not rerun.
+# Exit: 0 pass, 1 fail, 77 there is no Slurm here, or this is not root.
 set -u
 snowflk=$(readlink -f "${1:?usage: slurm_campaign.sh SNOWFLK}")
 top=$(cd "$(dirname "$(readlink -f "$0")")/../../.." && pwd)
@@ -95,7 +95,7 @@ CONF
   wait_for 60 sh -c 'sinfo --noheader --format=%T | grep -q idle' || fail "no node becomes idle"
 }
 
-# What `scontrol show job` says of member $2 of task $1 of the array: JobState, ExitCode, Restarts.
+# Prints field $2 (JobState, ExitCode or Restarts) of array task $1, from `scontrol show job`.
 member() {  # member TASK NAME
   scontrol --oneliner show job "${array}_$1" | tr ' ' '\n' | sed -n "s/^$2=//p"
 }
@@ -104,7 +104,7 @@ running() {  # running TASK CAMPAIGN
   [ "$(member "$1" JobState)" = RUNNING ] && [ -s "$2/shard-0000$1-of-00004/results.ndjson" ]
 }
 
-# Slurm lets two minutes pass before a task that was requeued may start: they are not waited for.
+# Also skips Slurm's two-minute delay before a requeued task may start.
 ended() {  # ended TASK
   case $(member "$1" JobState) in
     COMPLETED|FAILED) return 0 ;;
@@ -129,8 +129,8 @@ export SNOWFLK=$snowflk OUT=$work/slurm
 campaign=(--mode lite --count 16000 --name try)
 submit "$top/tools/campaign/slurm.sbatch" "${campaign[@]}"
 wait_for 60 running 0 "$OUT/try" || fail "task 0 does not run"
-# As Slurm does a minute before the time limit. scancel tries again for minutes when the task is
-# gone, which is what it is to bring about.
+# Send the signal that Slurm sends a minute before the time limit. The timeout is needed because
+# scancel retries for minutes once the task has exited.
 timeout 5 scancel --batch --signal=USR1 "${array}_0"
 wait_for 60 test -e "$OUT/try/shard-00000-of-00004/state.json" || fail "task 0 saves nothing"
 wait_for 60 running 1 "$OUT/try" || fail "task 1 does not run"
@@ -150,7 +150,7 @@ for task in 0 1 2 3; do
     fail "shard $task differs from one without Slurm"
 done
 
-# A task that somebody cancels saves its progress and stays ended.
+# A cancelled task saves its progress and is not requeued.
 submit "$top/tools/campaign/slurm.sbatch" --mode lite --count 400000 --name cancelled
 wait_for 60 running 0 "$OUT/cancelled" || fail "task 0 does not run"
 scancel "$array"

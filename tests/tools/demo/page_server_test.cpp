@@ -29,7 +29,7 @@ TEST_CASE("only the page itself may ask, and only with the token") {
   CHECK(judged(head("/?token=123")) == 403);
   CHECK(judged(head("/?token=1234", "Origin: http://example.com\r\n")) == 403);
   CHECK(judged(head("/?token=1234", "Origin: null\r\n")) == 403);
-  // A website can have a name that leads to this machine.
+  // DNS rebinding: a website's host name may resolve to this machine.
   CHECK(judged("GET /?token=1234 HTTP/1.1\r\nHost: example.com:7100\r\n\r\n") == 403);
   CHECK(judged("GET /?token=1234 HTTP/1.1\r\n\r\n") == 403);
 }

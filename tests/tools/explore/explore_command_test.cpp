@@ -1,4 +1,4 @@
-// `snowflk sim explore` as a script sees it: what it prints, what it keeps, exit codes.
+// The output, saved files and exit codes of `snowflk sim explore`.
 #include <filesystem>
 #include <string>
 
@@ -146,7 +146,7 @@ TEST_CASE("a new search never replaces a kept one, nor any other file") {
   stays("--priorities world.json --budget-runs 2 --depth 4", "kept-2");
   stays("--crash-points world.json --budget-runs 8 --seed 3", "kept-3");
   stays("--forks --budget-runs 2", "kept-4");
-  // A search that is resumed stays in its file.
+  // A resumed search keeps saving to the same file.
   const Ran on = snowflk(scratch, "sim explore --priorities --resume kept-2 --budget-runs 3");
   CHECK(contains(on.out, "--resume kept-2\nruns=5 "));
 }

@@ -1,4 +1,4 @@
-// `sim explore --crash-points`, `--priorities` and `--forks` as a script sees them. What they find
+// `sim explore --crash-points`, `--priorities` and `--forks` end to end. What they find
 // depends neither on the number of jobs nor on how often they are stopped and resumed.
 #include <filesystem>
 #include <regex>
@@ -107,7 +107,7 @@ TEST_CASE("priorities print their depth bound and its probability") {
   CHECK(contains(lines_of(ran.out).back(), "d=2 k=100 n=31 p=0.00032"));
 }
 
-/// Checks that a search in two parts, the second with two jobs, counts the same as one in one part.
+/// Checks that a search resumed with two jobs gives the same counts as an uninterrupted one.
 void check_resumed(const std::string& strategy, const std::string& budgets) {
   CAPTURE(strategy);
   const Scratch scratch;
@@ -129,7 +129,8 @@ void check_resumed(const std::string& strategy, const std::string& budgets) {
 TEST_CASE("a search that is stopped and resumed counts what one that was not stopped counts") {
   check_resumed("--crash-points", "16 24 40");
   check_resumed("--priorities", "7 13 20");
-  check_resumed("--forks", "165 660 825");  // 5 and 20 families: within a batch of 16, and over it
+  // 5 and 20 groups of forks: below and above the batch size of 16
+  check_resumed("--forks", "165 660 825");
 }
 
 TEST_CASE("a search that is killed can be resumed") {

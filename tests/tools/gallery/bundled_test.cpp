@@ -1,4 +1,4 @@
-// The scenarios that the program contains: `sim list` names them, and commands take their names.
+// Bundled scenarios: `sim list` lists them, and other commands accept them by name.
 #include <filesystem>
 #include <set>
 #include <string>

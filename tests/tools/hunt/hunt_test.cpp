@@ -1,4 +1,4 @@
-// `sim hunt` on the unbroken core: what it repeats, remembers and refuses.
+// `sim hunt` on the unmodified core: reproducibility, saved state, and rejected input.
 #include <nlohmann/json.hpp>
 
 #include "tests/tools/command.hpp"

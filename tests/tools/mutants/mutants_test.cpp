@@ -81,7 +81,7 @@ TEST_CASE("each mutant has a row in the manual, and each mutant that a row names
   for (const std::string& name : there) {
     INFO(name);
     CHECK(reference.contains("\n| " + name + " |"));
-    // Only the bugs of other systems, which have these letters, need a row in BUGS.md.
+    // Only mutants with these prefixes need a row in BUGS.md.
     if (!std::string_view{"BKW"}.contains(name.front())) named.insert(name);
   }
   CHECK(named == there);

@@ -118,7 +118,7 @@ TEST_CASE("sim explain needs every step of a schedule that sim shrink calls mini
   const std::string mutant = SNOWFLK_BINARY_DIR "/tests/snowflk_planted_B50";
   CHECK(run_program(scratch, mutant, "sim swarm --generator 9 --seeds 2..2 --failures .").exit ==
         4);
-  // The output is a symbolic link, which stays one.
+  // An output path that is a symbolic link must remain one.
   scratch.file("target.json", "before");
   std::filesystem::create_symlink("target.json", scratch.path("small.json"));
   const Ran small =
@@ -154,7 +154,7 @@ TEST_CASE("a mutant that only costs time is found in a few random worlds") {
   }
 }
 
-// This mutant prefers some followers by their numbers.
+// This mutant treats followers differently by node ID, which breaks symmetry.
 TEST_CASE("a core that does not treat nodes alike is searched again without symmetry") {
   const Scratch scratch;
   const std::string mutant = SNOWFLK_BINARY_DIR "/tests/snowflk_planted_B43";

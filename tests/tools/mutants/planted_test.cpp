@@ -1,5 +1,5 @@
-// Builds with a planted fault (tests/planted). Nondeterminism is caught by running twice, and
-// `sim bisect` names its place; a draw from a new stream changes no digest.
+// Builds with an injected bug (tests/planted). Running twice detects nondeterminism, and `sim
+// bisect` locates it. Drawing from a new random stream changes no digest.
 #include <string>
 
 #include "tests/tools/command.hpp"

@@ -1,4 +1,4 @@
-// `snowflk sim bisect` and `sim replay --at` as a script sees them.
+// `snowflk sim bisect` and `sim replay --at` end to end.
 #include <string>
 
 #include "tests/tools/command.hpp"

@@ -1,4 +1,4 @@
-// `sim replay --find` prints events in the words of the page.
+// `sim replay --find` describes events with the same text as the HTML report.
 #include <string>
 
 #include "tests/tools/command.hpp"

@@ -1,4 +1,4 @@
-// The forms of a run for other tools.
+// Exporting a run in the formats of other tools.
 #include <map>
 
 #include <nlohmann/json.hpp>
@@ -20,7 +20,7 @@ TEST_CASE("a run can be written for Perfetto, ShiViz and Mermaid") {
       snowflk(scratch, "sim run run.json --trace t --chrome c.json --shiviz s.txt --mermaid m");
   REQUIRE(ran.exit == 0);
   const std::size_t events =
-      lines_of(read_whole(scratch.path("t"))).size() - 2;  // but head and ending
+      lines_of(read_whole(scratch.path("t"))).size() - 2;  // minus header and trailer
 
   const auto chrome = nlohmann::json::parse(read_whole(scratch.path("c.json")));
   std::size_t slices = 0;
@@ -35,8 +35,8 @@ TEST_CASE("a run can be written for Perfetto, ShiViz and Mermaid") {
   CHECK(begun > 10);
   CHECK(begun == ended);
 
-  // ShiViz takes two lines for its settings. Then each event has a line of text and one with its
-  // node and the clock, in which the node has counted this event.
+  // ShiViz format: two header lines, then two lines per event: its text, and its node with a vector
+  // clock that includes the event.
   const auto lines = lines_of(read_whole(scratch.path("s.txt")));
   REQUIRE(lines.size() == 2 + events * 2);
   CHECK(lines[0] == R"((?<event>.*)\n(?<host>\S+) (?<clock>{.*}))");

@@ -89,7 +89,7 @@ TEST_CASE("snowflk.campaign.merged/2: a merged file is merged again") {
   CHECK(read_whole(runs.path("again.ndjson")) == read_whole(runs.path("merged.ndjson")));
 }
 
-// What one build has tried may be different in another, so only the same build resumes.
+// The same seed may give a different run in another build, so only the same build may resume.
 TEST_CASE("a campaign and a search of another build are refused by its name, and stay") {
   const KeptRuns runs;
   const auto refused = [&](const std::string& arguments, const std::string& file,

@@ -1,6 +1,6 @@
 // Each file that `sim run` writes of a random world is read by the command that is meant for it.
 // recorded_worlds_test.cpp does the same for recordings, recording_test.cpp for journals, and
-// tools/viewer/test/stage.test.mjs for pages.
+// tools/viewer/test/stage.test.mjs for HTML reports.
 #include "tests/support/cases.hpp"
 #include "tests/tools/command.hpp"
 

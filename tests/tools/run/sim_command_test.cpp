@@ -1,4 +1,4 @@
-// `snowflk sim run`, `swarm` and `replay` as a script sees them: output, files, exit codes.
+// `snowflk sim run`, `swarm` and `replay` end to end: output, files, exit codes.
 #include <filesystem>
 #include <fstream>
 #include <string>
@@ -371,7 +371,7 @@ TEST_CASE("the name of a failure's file has the scenario and the seed once") {
   };
   leaves("fig8.json", 1, "snowflk-fig8-seed1.trace");
   leaves("snowflk-fig8-seed1.min.json", 1, "snowflk-fig8-seed1.min.trace");
-  // Another run has another file.
+  // Each seed gets its own trace file.
   leaves("snowflk-fig8-seed1.min.json", 2, "snowflk-fig8-seed1.min-seed2.trace");
   leaves("snowflk-fig8-seed1.min.json", 12, "snowflk-fig8-seed1.min-seed12.trace");
   leaves("snowflk-fig8-seed12.min.json", 1, "snowflk-fig8-seed12.min-seed1.trace");

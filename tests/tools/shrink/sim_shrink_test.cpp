@@ -1,4 +1,4 @@
-// `snowflk sim shrink` of a scenario that fails by a claim of its own, or cannot be recorded.
+// `snowflk sim shrink` on scenarios that fail their own expectations, or cannot be recorded.
 #include <filesystem>
 #include <string>
 

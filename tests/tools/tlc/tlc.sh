@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
-# `snowflk sim tlc` with the real TLC: it accepts runs of the simulator, and refuses each run that
-# was changed, at the changed line or soon after.
+# `snowflk sim tlc` with the real TLC: it must accept simulator traces, and reject each tampered
+# trace at or soon after the modified line.
 #
 # usage: SNOWFLK_TLA2TOOLS=tla2tools.jar SNOWFLK_RAFT_TLA=raft.tla tlc.sh SNOWFLK
 #   SNOWFLK   the command to run
 #
-# Exit: 0 so it is, 1 it is not, 77 the variables name no files, or there is no Java here.
+# Exit: 0 pass, 1 fail, 77 the variables name no files, or there is no Java here.
 set -u
 snowflk=$(readlink -f "${1:?usage: tlc.sh SNOWFLK}")
 top=$(cd "$(dirname "$(readlink -f "$0")")/../../.." && pwd)
@@ -37,7 +37,7 @@ accepts() {  # accepts SCENARIO SEED: keeps its trace as $trace
   expect "$1 $2" "verdict=accepted lines=$(wc -l < "$trace")" "$(tlc "$trace")"
 }
 
-refuses() {  # refuses VARIABLE LINE CHANGE: CHANGE is sed's, for the first line that matches LINE
+refuses() {  # refuses VARIABLE LINE CHANGE: applies sed's CHANGE to the first line matching LINE
   local line
   line=$(grep -n -m 1 -E "$2" "$trace" | cut -d: -f1)
   sed -E "${line:-0}$3" "$trace" > "$work/changed"

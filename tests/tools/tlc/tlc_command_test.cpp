@@ -1,4 +1,4 @@
-// `snowflk sim tlc` as a script sees it, with a program in Java's place. tlc.sh runs the real TLC.
+// End-to-end tests of `snowflk sim tlc` with a fake `java`. tlc.sh runs the real TLC.
 #include <csignal>
 #include <filesystem>
 

@@ -1,4 +1,4 @@
-// Which files a merge empties.
+// The selection of input files for a merge.
 #include "core/bitcask/compaction/merge_choice.hpp"
 
 #include <string>
@@ -9,7 +9,7 @@
 namespace snowflk::test {
 namespace {
 
-/// Files of a megabyte, of which so many percent are live. Returns an x for each that is chosen.
+/// Takes the live percentages of 1 MB files. Returns a string with an x for each selected file.
 std::string chosen_of(const std::vector<u64>& percents, bitcask::MergeRules rules = {}) {
   std::vector<bitcask::FileUse> files(percents.size());
   for (std::size_t at = 0; at < files.size(); ++at) {

@@ -1,4 +1,4 @@
-// The two files with ids: each stands in for the other.
+// The two directory ID files are redundant copies: either one is enough.
 #include "core/bitcask/format/directory_ids.hpp"
 
 #include "tests/catch.hpp"
@@ -15,7 +15,7 @@ FileBytes file_with_ids(u64 generation) {
   return bytes;
 }
 
-/// The largest ids that a file can have.
+/// A record of the maximum size.
 DirectoryIds extended_ids() {
   DirectoryIds ids = agreed_ids({ClusterId{7}, NodeId{1}}, {NodeId{1}});
   for (u32 id = 1; id <= kIdsMax; ++id) ids.founders.push_back(NodeId{id});

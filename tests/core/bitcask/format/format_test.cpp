@@ -1,4 +1,4 @@
-// The file formats: what is written is read back, and any other bytes are judged without harm.
+// The file formats round-trip, and decoding arbitrary bytes is safe.
 #include "core/base/crc32c.hpp"
 #include "core/base/prng.hpp"
 #include "core/bitcask/format/batch.hpp"
@@ -48,7 +48,7 @@ TEST_CASE("a location fits in 63 bits and covers the record, with at most a sixt
     RC_ASSERT((location.pack() >> 63) == 0);
     RC_ASSERT(location.length >= bytes);
     RC_ASSERT(location.is_sized());
-    const bool is_record = bytes <= 2U << 20;  // No key with its value is larger.
+    const bool is_record = bytes <= 2U << 20;  // the maximum size of a key plus its value
     RC_ASSERT(!is_record || location.length <= align_up(bytes, 8) + bytes / 16 + 8);
   });
 }
@@ -68,7 +68,7 @@ TEST_CASE("a location has the exact size of a small record, unless an earlier fo
   CHECK(without_small_length(larger) == larger);
 }
 
-// B20: an empty value is a value.
+// An empty value is distinct from a missing one.
 TEST_CASE("a record is read back, even if it is empty or followed by other bytes") {
   std::vector<std::byte> bytes;
   encode_record(as_bytes("key"), as_bytes(""), bytes);
@@ -115,7 +115,7 @@ TEST_CASE("masking twice restores any bytes") {
   });
 }
 
-// B14: no size around a boundary of units or blocks is special.
+// Batch sizes near sector and block boundaries must not be mishandled.
 TEST_CASE("batches of every size around the boundaries are read back") {
   std::vector<u64> sizes;
   for (u64 at = 0; at <= 5000; at += at < 1200 ? 1 : 37) sizes.push_back(at);
@@ -279,7 +279,7 @@ TEST_CASE("contradictory batches under valid checksums are judged without a cras
           encode_batch(header,
                        {.entries = entries, .derived = {}, .payloads = records, .records = {}},
                        {.segment = 1, .offset = 0, .seed = checksum_seed}, batch);
-          // Overwrites a field of the head and corrects the checksum.
+          // Overwrites a header field and recomputes the checksum.
           const u64 field = 8 + 4 * prng.below(26);
           store_le<u32>(batch.data() + field,
                         static_cast<u32>(prng.chance({1, 2}) ? prng.below(4) : prng.next()));

@@ -1,4 +1,4 @@
-// Hints and manifests: what was written is read, and damage is noticed.
+// Hint files and manifests round-trip, and corruption is detected.
 #include "core/bitcask/format/hint.hpp"
 
 #include <string>
@@ -38,7 +38,7 @@ std::vector<std::byte> hint_of(const std::vector<std::pair<std::string, u64>>& r
   HintEncoder encoder{7};
   for (const auto& [key, place] : rows) encoder.row(as_bytes(key), place, bytes);
   encoder.state(as_bytes("the rest"), bytes);
-  bytes.resize(bytes.size() + 100);  // The file is larger.
+  bytes.resize(bytes.size() + 100);  // trailing padding
   return bytes;
 }
 
@@ -52,7 +52,7 @@ TEST_CASE("a hint gives its rows in order, however its bytes arrive") {
     CHECK(read.rows == rows);
     CHECK(read.state == "the rest");
   }
-  CHECK(!read_all(bytes, bytes.size(), 8).good);  // The bytes of another file.
+  CHECK(!read_all(bytes, bytes.size(), 8).good);  // wrong file number
 }
 
 TEST_CASE("a flipped bit in a hint is noticed") {

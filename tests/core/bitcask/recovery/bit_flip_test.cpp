@@ -1,5 +1,5 @@
-// A bit flips somewhere in a directory. Either the store notices it, or the bit was in unused
-// bytes. The store never opens with another log, another vote or other bytes.
+// Flips a bit anywhere in a data directory. Unless the bit is unused, the store must detect it. It
+// must never open with a different log, vote or payload.
 #include "core/bitcask/store/store.hpp"
 #include "tests/catch.hpp"
 #include "tests/support/property.hpp"
@@ -17,7 +17,7 @@ struct Expected {
   std::vector<std::string> payloads;
 };
 
-// Two incarnations, a truncation, derived records, a rotation, and a witness for all of it.
+// Covers a restart, a truncation, derived records, a segment rotation and a final sync marker.
 Expected full_directory() {
   StoreRig rig;
   rig.settle();
@@ -45,7 +45,7 @@ Expected full_directory() {
   return expected;
 }
 
-// True: noticed, or without effect.
+// Returns true if the corruption is detected or has no effect.
 bool harmless(const Expected& expected, const Files& files) {
   StoreRig rig{CrashDisk{files}};
   rig.settle();
@@ -82,7 +82,7 @@ TEST_CASE("a flipped bit is noticed, or it was in unused bytes") {
   CHECK(flips > 500);
 }
 
-// Heads and tables are where a wrong number would do the most harm.
+// A wrong number would do the most harm in batch headers and tables.
 TEST_CASE("no bit of a batch's head or tables may flip unnoticed") {
   const Expected expected = full_directory();
   const FileId first{FileKind::segment, 1};

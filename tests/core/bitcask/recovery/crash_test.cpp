@@ -1,10 +1,10 @@
-// Compares recovery with a model: whatever is acknowledged survives a crash at any effect.
+// Checks recovery against a model: acknowledged changes survive a crash at any disk operation.
 //
 // The model lists all states that the log and the hard state went through, change by change. After
 // a crash the store must open in one of them, and in none that is older than what was durable.
 //
-// There are two kinds of walks: long ones with a drawn crash now and then, and short ones that try,
-// after every disk operation, every crash that the disk allows, up to a limit.
+// Long random walks crash occasionally. Short ones try every possible crash outcome, up to a limit,
+// after every disk operation.
 #include <algorithm>
 #include <string>
 #include <vector>
@@ -41,8 +41,8 @@ std::string describe(const std::vector<ModelEntry>& log, std::span<const ModelSt
   return text;
 }
 
-/// What is wrong with the state in which a store has opened; empty: nothing. It may be any state in
-/// `recent`. Fills `log` with the entries found.
+/// Checks that the store recovered one of the `recent` states, and fills `log` with its entries.
+/// Returns an error message, or an empty string.
 std::string judge_opened(StoreRig& rig, std::span<const ModelState> recent,
                          std::vector<ModelEntry>& log) {
   const Recovered& found = rig.store.recovered();
@@ -61,9 +61,8 @@ std::string judge_opened(StoreRig& rig, std::span<const ModelState> recent,
   return vote_was ? "" : "the hard state never was";
 }
 
-/// The sets of units that a power cut may keep out of `count`. If there are few units, these are
-/// all sets. Otherwise they are all or none, all but one or only one at either end, and some drawn
-/// sets.
+/// Subsets of `count` unsynced sectors that survive a power cut. For a small count, all subsets.
+/// Otherwise: all, none, all but one or only one at either end, and some random subsets.
 std::vector<std::vector<bool>> kept_sets(std::size_t count, Prng& prng) {
   constexpr std::size_t kAllSetsMax = 6;
   constexpr std::size_t kEnds = 3;
@@ -97,7 +96,7 @@ class CrashWalk {
     rig_.settle();
   }
 
-  /// Returns what went wrong; empty: nothing. `every_crash` tries every possible crash after each
+  /// Returns what went wrong, or empty if none. `every_crash` tries every possible crash after each
   /// step.
   std::string run(int steps, bool every_crash = false) {
     for (int i = 0; i < steps; ++i) {
@@ -116,9 +115,9 @@ class CrashWalk {
 
   [[nodiscard]] u64 crashes_tried() const { return crashes_tried_; }
 
-  /// Kills the process when `operations` disk operations of a vote are done. The next incarnation
-  /// finds metadata in the cache that the disk may not have, and votes again. Every crash is tried
-  /// at each step of that.
+  /// Kills the process `operations` disk operations into persisting a vote. The restarted store
+  /// reads metadata from the page cache that may not be durable, and votes again. Tries every crash
+  /// at each step of the second vote.
   std::string vote_on_what_a_kill_left(int operations) {
     vote();
     rig_.flush();
@@ -206,7 +205,7 @@ class CrashWalk {
     const Lane lane = prng_.chance({1, 3}) ? Lane::background : Lane::log;
     if (!rig_.step(lane)) rig_.step(lane == Lane::log ? Lane::background : Lane::log);
   }
-  // Refuses the space for a file, or fails a sync or a write, in either lane.
+  // Fails a file allocation, a sync or a write, in either I/O queue.
   void fail_something() {
     const Lane lane = prng_.chance({1, 2}) ? Lane::background : Lane::log;
     if (rig_.disk.idle(lane)) return;
@@ -220,15 +219,14 @@ class CrashWalk {
     }
   }
 
-  // Tickets are only valid in the incarnation that gave them. Until the store is ready again, the
-  // old floor holds.
+  // Durability tickets do not survive a restart, so keep the old `floor_` until the store is ready.
   void raise_floor() {
     if (rig_.store.ticket() == 0) return;
     const u64 durable = rig_.store.durable_ticket();
     while (floor_ + 1 < states_.size() && states_[floor_ + 1].ticket <= durable) floor_ += 1;
   }
 
-  /// Works on copies; the walk itself goes on as if nothing had happened.
+  /// Crashes copies of the disk, so the random walk is unaffected.
   std::string crash_in_every_way() {
     raise_floor();
     testing::CrashDisk killed = rig_.disk;
@@ -273,7 +271,7 @@ class CrashWalk {
     rig_.reopen();
     failing_disk_ = false;
     checked_ = false;
-    if (prng_.chance({1, 3})) return {};  // perhaps it crashes again while it opens
+    if (prng_.chance({1, 3})) return {};  // allows another crash during recovery
     rig_.settle();
     return {};
   }
@@ -292,8 +290,8 @@ class CrashWalk {
   Prng prng_;
   StoreRig rig_;
   std::vector<ModelState> states_;
-  bool failing_disk_ = false;  // in this incarnation
-  std::size_t floor_ = 0;      // earlier states cannot come back: a later one was durable
+  bool failing_disk_ = false;  // reset at each restart
+  std::size_t floor_ = 0;      // the oldest state that recovery may return
   bool checked_ = false;
   u64 crashes_tried_ = 0;
 };

@@ -1,4 +1,4 @@
-// LOG_END: a log that has lost its end is refused, and nothing else is.
+// The LOG_END file detects a lost log tail, without false positives.
 #include "core/bitcask/format/log_end.hpp"
 
 #include "tests/catch.hpp"
@@ -12,7 +12,7 @@ class RecordingStore : public testing::StoreRig {
   using Files = std::map<FileId, FileBytes>;
   static constexpr u64 kDirectory = 41;
 
-  /// Without `directory` it behaves as a release that ignores the file.
+  /// Without `directory`, behaves like a release that ignores LOG_END.
   explicit RecordingStore(const Files& files = {}, std::optional<u64> directory = kDirectory,
                           u64 entropy = 1)
       : StoreRig(testing::CrashDisk{files}, options_with(directory, entropy)) {

@@ -1,6 +1,6 @@
-// Torn, rotten, missing: what a start does with a directory that is not as it was left.
+// Recovery from torn writes, corruption and missing files.
 //
-// Names such as W7 are those of known bugs in other logs. Each of them handled such damage wrongly.
+// Labels such as W7 refer to the write-ahead log bugs in docs/change/BUGS.md.
 #include <utility>
 
 #include "core/bitcask/store/store.hpp"
@@ -20,7 +20,7 @@ constexpr FileId kFirst{FileKind::segment, 1};
 constexpr FileId kMeta0{FileKind::meta, 0};
 constexpr FileId kMeta1{FileKind::meta, 1};
 
-// Segment 1: REHOME in block 2, then batches of one block each with entries 1, 2, 3.
+// Segment 1 has the recovery batch in block 2, then one-block batches with entries 1, 2 and 3.
 StoreRig three_batches() {
   StoreRig rig;
   rig.settle();
@@ -76,7 +76,7 @@ TEST_CASE("a store that refuses its directory leaves it unchanged") {
   CHECK(rig.disk.files() == files);
 }
 
-// W5, W33: whichever units of the last write are there, the node starts with the log before it.
+// W5, W33: whichever sectors of a torn last write survive, recovery returns the log before it.
 TEST_CASE("a last batch with missing units is torn and dropped") {
   const Files whole = three_batches().disk.files();
   for (unsigned present = 0; present < 256; ++present) {
@@ -116,7 +116,7 @@ TEST_CASE("either head unit of a batch is enough") {
 TEST_CASE("a stray copy that one start accepts does not stop a later start") {
   StoreRig before = three_batches();
   before.now = before.store.deadline();
-  before.settle();  // Batch 4 witnesses the last entry.
+  before.settle();  // Batch 4 proves that the last entry was durable.
   const Files whole = before.disk.files();
   constexpr u64 kHalfBlock = kBlockBytes / 2;
   for (u64 from = batch_at(0); from <= batch_at(4); from += kHalfBlock) {
@@ -143,14 +143,14 @@ TEST_CASE("an entry that was committed here is never dropped as torn") {
   StoreRig before = three_batches();
   before.commit = LogIndex{3};
   before.now = before.now + milliseconds(60);
-  before.settle();  // the witness carries the commit index
+  before.settle();  // the sync marker carries the commit index
   Files files = before.disk.files();
   zero(files[kFirst], batch_at(3) + kUnitBytes, 6 * kUnitBytes);
   const StoreRig rig = open(files);
   CHECK(rig.store.state() == StoreState::refusing);
 }
 
-// The idle witness ends the time in which rot that reads as zero looks like a torn write.
+// The sync marker written when idle closes the window in which zeroed data looks like a torn write.
 TEST_CASE("after a quiet time the last batch is witnessed") {
   StoreRig before = three_batches();
   CHECK(before.store.deadline() == before.now + Store::kWitnessAfter);
@@ -186,7 +186,7 @@ TEST_CASE("one copy of a segment's header is enough, and losing both is rot") {
   CHECK_THAT(open(files).store.reason(), Contains("segment-header-lost"));
 }
 
-// W20: a batch of another segment does not belong to this one, even if it is whole and in place.
+// W20: a batch from another segment is rejected, even if it is intact and at the right offset.
 TEST_CASE("a batch that was written to another segment is refused") {
   StoreRig first = three_batches();
   first.reopen();
@@ -211,7 +211,7 @@ TEST_CASE("a segment that no manifest lists must be empty") {
   CHECK_THAT(open(files).store.reason(), Contains("unlisted-segment-holds-bytes"));
 }
 
-// W14: a vote is not forgotten because one slot of one copy rots.
+// W14: corruption of one slot in one metadata copy must not lose the vote.
 TEST_CASE("one metadata file may rot, whole or in part") {
   for (const FileId file : {kMeta0, kMeta1}) {
     for (u64 slot = 0; slot < 3; ++slot) {
@@ -226,7 +226,7 @@ TEST_CASE("one metadata file may rot, whole or in part") {
   }
 }
 
-// W14: the generation before it is outdated. A node that used it could vote twice in a term.
+// W14: the previous metadata generation is stale. A node that used it could vote twice in a term.
 TEST_CASE("if both copies of the newest metadata are lost, the previous metadata is not used") {
   StoreRig before = three_batches();
   before.store.set_hard_state(Term{4}, NodeId{3});
@@ -289,7 +289,7 @@ TEST_CASE("an old copy of the metadata does not stand in for both files") {
   files[kMeta1] = old;
   garble(files[kMeta0], 0, kMetaBytes);
   const StoreRig opened = open(files);
-  CHECK(opened.store.state() == StoreState::failed);  // If it refused, a repair would follow.
+  CHECK(opened.store.state() == StoreState::failed);  // Reporting corruption would start a repair.
   CHECK_THAT(opened.store.reason(), Contains("the newest metadata may be lost in both files"));
 }
 
@@ -348,7 +348,7 @@ TEST_CASE("an entry that a failed sync left readable is made durable by a restar
   CHECK(rig.payload(LogIndex{4}) == "in the cache alone");
 }
 
-// W3: a new incarnation never writes to a file of an earlier one.
+// W3: a restarted store never appends to a segment from before the restart.
 TEST_CASE("segments of earlier incarnations are never written again") {
   StoreRig rig = three_batches();
   const FileBytes before = rig.disk.files().at(kFirst);

@@ -36,7 +36,7 @@ TEST_CASE("a warm cycle of append, flush and completion allocates nothing") {
   // More than the first segment holds, which is small. The rest goes into a larger one.
   cycle.run(1200);
   REQUIRE(rig.store.durable_index() == LogIndex{1200});
-  // The table of the log grows with the log. The truncation makes room in it for the cycles below.
+  // The in-memory log index grows with the log. Truncating frees capacity for the cycles below.
   rig.store.truncate(LogIndex{2});
   const u64 before = testing::allocations();
   cycle.run(900);

@@ -1,4 +1,4 @@
-// The store from outside: what it promises about a directory, from bootstrap to reopening.
+// Black-box tests of the store's guarantees, from bootstrap to reopening.
 #include "core/bitcask/store/store.hpp"
 
 #include "core/bitcask/testing/image.hpp"
@@ -177,7 +177,7 @@ TEST_CASE("an old batch's completion does not make a newer entry at its index du
   CHECK(rig.payload(LogIndex{1}) == "new");
 }
 
-// W32: a truncation is a record; what it cut off never comes back.
+// W32: truncations are logged, so truncated entries never reappear.
 TEST_CASE("truncated entries do not come back after a restart") {
   StoreRig rig = ready_rig();
   for (int i = 0; i < 5; ++i) rig.append("old " + std::to_string(i));

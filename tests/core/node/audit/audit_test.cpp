@@ -1,4 +1,4 @@
-// Members whose data are wrong although every checksum is right: other states, and older copies.
+// Replicas that are wrong despite valid checksums: diverged state, and stale directory copies.
 #include <string>
 
 #include "core/node/audit/comparison.hpp"
@@ -13,7 +13,7 @@ namespace {
 using node::Agreement;
 using node::Phase;
 
-/// Longer than the interval between two comparisons.
+/// Longer than the interval between two state comparisons.
 constexpr Duration kRound = seconds(4);
 
 struct Audited {
@@ -29,7 +29,7 @@ struct Audited {
     cluster.run(seconds(1));
   }
 
-  /// The key points at its earlier value on this node, also in a snapshot.
+  /// Makes node `id` diverge by pointing the key at its previous value, also in a snapshot.
   void diverge(u32 id) {
     // NOLINTNEXTLINE(cppcoreguidelines-pro-type-const-cast): the fault is that memory changes.
     auto& records = const_cast<bitcask::Records&>(cluster.node(id).replica().records());
@@ -102,7 +102,7 @@ TEST_CASE("a follower whose state differs takes no part, also after a restart") 
   at.diverge(at.follower);
   Host& host = at.cluster.host(at.follower);
   at.cluster.run(milliseconds(100));
-  host.cut_off_at_written = host.bytes_written + 1;  // It hears the result, and nothing after it.
+  host.cut_off_at_written = host.bytes_written + 1;  // Partition it right after the result.
   REQUIRE(at.until(kRound, [&] { return host.node->phase() == Phase::refusing; }));
   at.cluster.run(milliseconds(100));
   at.cluster.restart(at.follower);
@@ -119,7 +119,7 @@ TEST_CASE("if the leader's state differs, all say so, keep serving, and nothing 
     CHECK(at.agreement(id) == Agreement::leader_differs);
     CHECK(at.cluster.ask(id, {"GET", "k"}) == bulk(id == at.leader ? "wrong" : "right"));
   }
-  // Under another leader, it is outvoted.
+  // Under a new leader, the majority identifies it as diverged.
   at.cluster.host(at.leader).cut_off = true;
   at.cluster.run(seconds(1));
   at.cluster.host(at.leader).cut_off = false;
@@ -136,8 +136,8 @@ TEST_CASE("a leader whose state no majority confirms sends no snapshot") {
   CHECK(events_of<node::SnapshotReceived>(at.cluster.host(at.third)) == 0);
   CHECK(at.cluster.ask(at.follower, {"GET", "k"}) == bulk("right"));
 
-  // The operator stops the wrong one, and trusts the right one. That can commit nothing before it
-  // has sent a snapshot.
+  // The operator stops the diverged node and marks the correct one as trusted. That node cannot
+  // commit until it has sent a snapshot.
   at.cluster.host(at.leader).cut_off = true;
   at.cluster.run(kRound * 2);
   CHECK(events_of<node::SnapshotReceived>(at.cluster.host(at.third)) == 0);
@@ -366,7 +366,7 @@ TEST_CASE("a follower on an older copy gives up its id for good, and catches up 
   CHECK(host.node->raft()->hard_state().current_term > before);
   CHECK(events_of<node::OlderCopy>(host) == 1);
 
-  // The cluster has replaced this copy's id.
+  // The cluster has since replaced the directory ID in this copy.
   host.disk = copy;
   at.cluster.restart(at.follower);
   at.cluster.run(milliseconds(500));

@@ -1,4 +1,4 @@
-// Measures for how long a disk with work to do has finished none of it.
+// Disk stall detection: how long pending operations have gone without a completion.
 #include "core/node/disk/disk_watch.hpp"
 #include "tests/catch.hpp"
 

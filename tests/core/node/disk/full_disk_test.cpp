@@ -1,4 +1,4 @@
-// Full disks: writes are refused at once, reads and deletions go on, and room comes back.
+// On a full disk, writes fail fast, reads and deletions still work, and space is reclaimed.
 #include <string>
 
 #include "core/bitcask/io/data_drop.hpp"
@@ -19,7 +19,7 @@ BenchCluster on_small_disks(u32 nodes, u64 segment_bytes = 1ULL << 20) {
                       }};
 }
 
-/// Writes keys 0, 1, 2 ... until no merge makes room for another. Returns how many.
+/// Writes keys 0, 1, 2 ... until merges cannot free enough space. Returns the number written.
 u32 fill_up(BenchCluster& cluster, const std::string& prefix = "") {
   u32 keys = 0;
   for (u32 refused = 0; refused < 2;) {
@@ -69,7 +69,7 @@ TEST_CASE("on full disks reads go on, and deletions make room for writes") {
       REQUIRE(cluster.ask(node, {"GET", "7"}) == bulk(filler()));
     }
     for (u32 node = 1; node <= nodes; ++node) cluster.restart(node);
-    fill_up(cluster, std::to_string(restarts) + ".");  // A sealed segment may give back some room.
+    fill_up(cluster, std::to_string(restarts) + ".");  // Sealing a segment may free some space.
   }
   const u32 leader = cluster.elect();
   const u64 written = cluster.host(leader).bytes_written;
@@ -204,7 +204,7 @@ struct OneSmallDisk {
       cluster.run(milliseconds(2));
     }
   }
-  /// It falls behind, and hears nothing while all keys but 10 are deleted.
+  /// Lets the small follower fall behind, and partitions it while all but 10 keys are deleted.
   void strand(u32 keys) {
     write(keys, keys);
     cluster.host(small).cut_off = true;
@@ -278,7 +278,7 @@ TEST_CASE("an install goes on while the log holds many entries that wait for it"
 }
 
 TEST_CASE_METHOD(OneSmallDisk, "a full follower drops its data for a snapshot that fits") {
-  // The leader's log still has what it lacks, or not.
+  // Covers both cases: the leader's log still has the missing entries, or has been compacted.
   const u32 keys = GENERATE(90U, 300U);
   CAPTURE(keys);
   strand(keys);
@@ -298,7 +298,7 @@ TEST_CASE_METHOD(OneSmallDisk, "a full follower that cannot answer its leader dr
     cluster.request(leader, {"SET", std::to_string(key), filler()});
   }
   strand(90);
-  // Its answers wait for entries that it has taken and cannot write.
+  // The follower's replies are blocked on entries that it accepted but cannot write.
   REQUIRE(cluster.node(small).durable_index() < cluster.node(small).store().last_index());
   cluster.restart(leader);
   cluster.elect();
@@ -382,7 +382,7 @@ TEST_CASE_METHOD(OneSmallDisk, "a damaged node is no part of a majority with roo
   auto& files = cluster.host(third).disk.contents();
   std::erase_if(files,
                 [](const auto& one) { return one.first.kind == bitcask::FileKind::manifest; });
-  cluster.host(third).disk.set_capacity(0);  // So it stays out.
+  cluster.host(third).disk.set_capacity(0);  // Keeps it out of the quorum.
   cluster.restart(third);
   fill_up(cluster);
   CHECK(refuses_at_once(cluster, leader));

@@ -1,4 +1,4 @@
-// Whole nodes while members come and go, with leases and sessions: what outlasts a start.
+// Membership changes, leases and sessions on full nodes, and what survives a restart.
 #include "core/node/membership/member_directories.hpp"
 #include "tests/catch.hpp"
 #include "tests/core/node/bench_cluster.hpp"
@@ -30,7 +30,7 @@ struct Growing {
     const std::string directory = std::to_string(cluster.node(node).directories().own());
     return change({"add", std::to_string(node), directory, "host:1"});
   }
-  /// The whole log of `node` so far gives way to a snapshot.
+  /// Compacts the entire log of `node` into a snapshot.
   void compact(u32 node) {
     const LogIndex applied = cluster.node(node).applied_index();
     for (int i = 0; i < 200 && cluster.node(node).store().floor() < applied; ++i) {
@@ -40,7 +40,7 @@ struct Growing {
     }
     REQUIRE(cluster.node(node).store().floor() >= applied);
   }
-  /// Starts `node` again, and lets it hear nobody.
+  /// Restarts `node` partitioned from all others.
   void boot_alone(u32 node) {
     cluster.host(node).cut_off = true;
     cluster.restart(node);
@@ -140,7 +140,7 @@ TEST_CASE("a node that has replaced a lost disk does not stand with the founders
   REQUIRE(cluster.ask(leader, {"RAFT.REPLACE", "1", directory_of(1)}) == "+OK");
   cluster.run(seconds(2));
   CHECK(cluster.ask(1, {"SET", "k", "v"}) == "+OK");
-  // By its empty log, it was the only voter.
+  // With an empty log, its configuration would make it the only voter.
   CHECK(std::ranges::none_of(cluster.host(1).events, [](const node::Event& event) {
     return std::get_if<raft::PreVoteStarted>(std::get_if<raft::Event>(&event)) != nullptr;
   }));
@@ -165,7 +165,7 @@ TEST_CASE("a voter keeps its promise through a start") {
   at.cluster.host(at.leader).cut_off = true;
   const auto read = at.cluster.request(at.leader, {"GET", "n"});
   at.cluster.settle();
-  REQUIRE(at.cluster.reply(read) == bulk("0"));  // by its lease
+  REQUIRE(at.cluster.reply(read) == bulk("0"));  // a lease read
   at.boot_alone(at.follower);
   at.cluster.step(at.follower, node::Campaign{});
   CHECK(at.cluster.node(at.follower).raft()->role() == raft::Role::follower);

@@ -1,4 +1,4 @@
-// Which directories the members know: how a cluster begins, and whom it refuses.
+// Tracking of members' directory IDs: cluster bootstrap, and rejection of unknown directories.
 #include "core/node/membership/member_directories.hpp"
 
 #include <array>
@@ -11,7 +11,7 @@ namespace {
 
 const std::vector<NodeId> kMembers{NodeId{1}, NodeId{2}, NodeId{3}};
 
-/// Members whose rosters talk to each other directly, and store at once.
+/// `MemberDirectories` instances with direct message delivery and instant persistence.
 struct Members {
   std::map<u32, MemberDirectories> members;
   std::map<u32, bitcask::DirectoryIds> disks;
@@ -42,7 +42,7 @@ struct Members {
     members.at(to).hear(*said);
     store(to);
   }
-  /// Everybody tells everybody, a few times.
+  /// Runs a few rounds of all-to-all exchange.
   void talk(const std::vector<u32>& who = {1, 2, 3}) {
     for (int round = 0; round < 3; ++round) {
       for (const u32 from : who) {
@@ -126,7 +126,7 @@ TEST_CASE("restored directories begin a cluster unless their ids show different 
   using bitcask::restored_id;
   CHECK(begins({restored_id(1, 50), restored_id(2, 50), restored_id(3, 50)}));
   CHECK_FALSE(begins({restored_id(1, 50), restored_id(2, 50), restored_id(3, 51)}));
-  // An earlier version has restored one of them.
+  // One of the directories was restored by an earlier release.
   CHECK(begins({restored_id(1, 50), restored_id(2, 50), bitcask::directory_id(3)}));
 }
 
@@ -145,7 +145,7 @@ TEST_CASE("a member that comes back with another directory is refused, and does 
 TEST_CASE("a member that has begun tells the others, also when one is gone") {
   Members members = three();
   members.talk();
-  // Member 3 has forgotten that the cluster has begun: its newest ids were damaged.
+  // Member 3's latest ID record was corrupted, so it has forgotten that bootstrap completed.
   members.disks.at(3).begun = false;
   members.start(3);
   CHECK(!members.members.at(3).begun());
@@ -158,7 +158,7 @@ TEST_CASE("after a restart the ids are known") {
   members.talk();
   for (const u32 id : {1U, 2U, 3U}) members.start(id);
   for (const u32 id : {1U, 2U, 3U}) CHECK(members.members.at(id).begun());
-  CHECK(!members.members.at(1).refuses(NodeId{2}));  // It has said nothing yet.
+  CHECK(!members.members.at(1).refuses(NodeId{2}));  // Node 2 has not sent its ID yet.
 }
 
 TEST_CASE("directories from before there were ids take part at once, and a lost one is noticed") {

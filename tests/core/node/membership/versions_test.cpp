@@ -1,4 +1,4 @@
-// Which version a cluster uses, by its log and by what the members say.
+// The cluster's protocol version, derived from its log and the versions that members report.
 #include "core/node/membership/versions.hpp"
 
 #include "tests/catch.hpp"
@@ -19,7 +19,7 @@ TEST_CASE("the newest version that all members have been heard in can be used") 
   CHECK(text_of(versions.behind(4)) == "member 3");
   versions.heard(NodeId{3}, 5);
   CHECK(versions.common() == 4);
-  versions.heard(NodeId{2}, 3);  // It went back.
+  versions.heard(NodeId{2}, 3);  // a downgrade
   CHECK(versions.common() == 3);
   versions.heard(NodeId{9}, 1);  // no member
   CHECK(versions.common() == 3);
@@ -34,7 +34,7 @@ TEST_CASE("a version is needed as soon as the log names it, and used when that i
   versions.appended(LogIndex{4}, raft::entry_kind_of(5));
   CHECK(versions.needed() == 5);
   CHECK(versions.refuses(NodeId{2}));
-  CHECK_FALSE(versions.refuses(NodeId{3}));  // It was not heard yet.
+  CHECK_FALSE(versions.refuses(NodeId{3}));  // Node 3 has not reported a version yet.
   CHECK(versions.in_use(LogIndex{1}) == 3);
   CHECK(versions.in_use(LogIndex{3}) == 4);
   CHECK(versions.in_use(LogIndex{4}) == 5);

@@ -1,4 +1,4 @@
-// A single node with a damaged value: only that key fails, and it is never absent or valid.
+// A corrupt value on a single node fails only that key, which never reads as missing or valid.
 #include <string>
 
 #include "tests/catch.hpp"
@@ -25,7 +25,7 @@ class LoneNode {
   bitcask::RecordLocation place() {
     return node().replica().records().find(as_bytes("victim")).location;
   }
-  /// Writes so much that the segment of both keys leaves the log. It stays nearly all live.
+  /// Writes until the segment holding both keys is no longer part of the log. It stays mostly live.
   void age() {
     const u64 segment = place().segment;
     for (const char* key : {"filler1", "filler2"}) ask({"SET", key, std::string(38'000, 'f')});
@@ -33,7 +33,7 @@ class LoneNode {
     REQUIRE(place().segment == segment);
     REQUIRE(node().store().floor() > LogIndex{3});
   }
-  /// Turns a bit in the record of "victim". Its key begins at byte 16, and its value at 22.
+  /// Flips a bit in the record of "victim". Its key begins at byte 16, and its value at 22.
   void damage(const bitcask::RecordLocation& record, u64 byte = 22) {
     auto& file = cluster.host(1).disk.contents().at(bitcask::data_file(record.segment));
     file.at(record.offset + byte) ^= std::byte{2};
@@ -143,7 +143,7 @@ TEST_CASE_METHOD(LoneNode, "a replay without a value leaves its key right or dam
   age();
   const bitcask::RecordLocation old = place();
   REQUIRE_FALSE(ask(replayed.command).starts_with("-"));
-  REQUIRE(ask({"SET", "later", "1"}) == "+OK");  // Its batch has what the command has computed.
+  REQUIRE(ask({"SET", "later", "1"}) == "+OK");  // This batch persists the computed value.
   cluster.run(milliseconds(100));
   damage(old);
   restart();

@@ -1,4 +1,4 @@
-// Damaged nodes: they get back what the peers have, and never answer with anything else.
+// Corrupted nodes repair their data from peers, and never serve corrupt data.
 #include <cstdio>
 #include <string>
 
@@ -58,7 +58,7 @@ u64 sent_by_all(BenchCluster& cluster, std::string_view kind) {
   return cluster.host(1).sent[kind] + cluster.host(2).sent[kind] + cluster.host(3).sent[kind];
 }
 
-/// Damages entry e of node n if bit 4 n + e is set. Returns what the cluster is then.
+/// Corrupts entry e of node n if bit 4n + e of `pattern` is set. Returns the cluster's outcome.
 std::string_view after_corruption(BenchCluster cluster, u32 pattern) {
   for (u32 bit = 0; bit < 12; ++bit) {
     if ((pattern >> bit & 1U) != 0) stored_value(cluster, 1 + bit / 4, bit % 4) ^= std::byte{1};
@@ -186,7 +186,7 @@ TEST_CASE("a newer value does not pass for the damaged one") {
   const u32 leader = cluster.elect();
   const u32 damaged = 1 + leader % 3;
   stored_value(cluster, damaged, 3) ^= std::byte{1};
-  // It needs the old value to apply this, and the others have only the new one.
+  // The corrupted node needs the old value to apply this, but its peers have only the new one.
   cluster.ask(leader, {"APPEND", "key3", "+"});
   cluster.run(seconds(3));
   CHECK(events_of<node::Repaired>(cluster.host(damaged)) == 1);

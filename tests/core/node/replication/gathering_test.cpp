@@ -1,4 +1,4 @@
-// What a leader sends for requests that come together.
+// How a leader batches the messages for concurrent requests.
 #include "core/kv/command.hpp"
 #include "tests/catch.hpp"
 #include "tests/core/node/bench_cluster.hpp"

@@ -25,7 +25,7 @@ struct Waits {
     sends.add(NodeId{2}, message, std::span{&row, 1}, rig.store, rig.output());
   }
 
-  /// Answers the one pending read. `turned`: with one bit flipped.
+  /// Completes the pending read, with one bit flipped if `turned` is set.
   bitcask::ReadStatus answer(bool turned) {
     REQUIRE(rig.requests.reads().size() == 1);
     const bitcask::DiskRead read = rig.requests.reads().front();

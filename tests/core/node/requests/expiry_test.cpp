@@ -1,4 +1,4 @@
-// Deadlines and transactions in a cluster: ticks, clocks, snapshots, installs and versions.
+// Key expiry and transactions in a cluster: ticks, clocks, snapshots and protocol versions.
 #include <string>
 
 #include "core/base/hash.hpp"
@@ -64,7 +64,8 @@ TEST_CASE("clocks that are wrong one after the other are no majority") {
   Three cluster;
   const u32 third = cluster.follower % 3 + 1;
   cluster.ask(cluster.leader, {"SET", "k", "1", "EX", "100"});
-  // A small jump needs readings of the last 40 heartbeats, and a large one needs new ones.
+  // A small clock jump must be confirmed by peer clock samples from the last 40 heartbeats, and a
+  // large one by fresh samples.
   const auto [error_ms, gap_ms] =
       GENERATE(std::pair<i64, i64>{900, 3000}, std::pair<i64, i64>{kYearsMs, 50});
   cluster.host(third).wall_offset_ms = error_ms;
@@ -81,7 +82,7 @@ TEST_CASE("after a long stop, a leader gives no deadline before it has heard the
   cluster.ask(cluster.leader, {"SET", "old", "1", "EX", "100"});
   for (const u32 id : {1U, 2U, 3U}) {
     cluster.host(id).wall_offset_ms = kYearsMs;
-    // Voters tell their time with their votes, and in answer to probes.
+    // Voters report their clocks with their votes, and in reply to probes.
     cluster.host(id).loses =
         id == 1 ? wire::kKindOf<wire::ClockReading> : wire::kKindOf<wire::ClockProbe>;
     if (id != 1) cluster.host(id).options.election_timeout_max = seconds(30);

@@ -1,4 +1,4 @@
-// What waits in a node: proposals, forwards, parked requests, reads.
+// A node's pending proposals, forwarded requests, parked requests and reads.
 #include "core/node/outbox/peers.hpp"
 #include "core/node/requests/forwards.hpp"
 #include "core/node/requests/parking.hpp"
@@ -221,9 +221,9 @@ TEST_CASE("the end of an older stream does not end a newer one") {
   CHECK(peers.epoch(NodeId{2}) == 4);
   peers.down(NodeId{2}, 4);
   CHECK(peers.epoch(NodeId{2}) == 0);
-  peers.up(NodeId{2}, 4);  // An epoch that has ended does not come back.
+  peers.up(NodeId{2}, 4);  // A closed connection epoch cannot be reopened.
   CHECK(peers.epoch(NodeId{2}) == 0);
-  peers.up(NodeId{9}, 1);  // Any node may connect: it may be a newcomer.
+  peers.up(NodeId{9}, 1);  // Non-members may connect, in order to join.
   CHECK(peers.epoch(NodeId{9}) == 1);
   CHECK(peers.epoch(NodeId{2}) == 0);
 }
@@ -289,7 +289,8 @@ TEST_CASE("a late answer to the first question of a round still serves its reads
   reads.round_answered({.read = raft::ReadId{1}, .index = LogIndex{5}, .confirmed = true});
   REQUIRE(reads.first_ready(LogIndex{5}) != nullptr);
   reads.pop_ready();
-  CHECK(reads.first_ready(LogIndex{5}) == nullptr);  // The second read arrived after the question.
+  // The second read arrived after the ReadIndex request.
+  CHECK(reads.first_ready(LogIndex{5}) == nullptr);
   reads.round_answered({.read = raft::ReadId{2}, .index = LogIndex{5}, .confirmed = true});
   CHECK(reads.first_ready(LogIndex{5}) == nullptr);
   CHECK(reads.round_due());

@@ -1,4 +1,4 @@
-// Snapshots, merges and installs: directories stay small, and nothing is lost or comes back.
+// Snapshots, merges and snapshot transfers bound disk usage, and never lose or resurrect data.
 #include <algorithm>
 #include <map>
 #include <string>
@@ -15,7 +15,7 @@ namespace {
 
 constexpr u64 kSmallSegment = 256ULL << 10;
 
-/// Overwrites, appends to and deletes a few keys, and notes what they must hold.
+/// Overwrites, appends to and deletes a few keys, tracking their expected values.
 class Writes {
  public:
   explicit Writes(BenchCluster& cluster) : cluster_(cluster) {}
@@ -109,7 +109,7 @@ TEST_CASE("a node that is told to merge gives back what was overwritten") {
   cluster.elect();
   Writes writes{cluster};
   writes.run(1, 400);
-  // A quarter of these files is dead, which is too little for a merge that nobody asks for.
+  // These files are 25 % garbage, below the threshold for an automatic merge.
   for (int i = 0; i < 100; ++i) {
     writes.set(1, "cold" + std::to_string(i * 3 / 4), std::string(30'000, 'c'));
   }
@@ -189,7 +189,7 @@ struct HalfInstalled {
     } while (cluster.elect() != wanted);
     leader = wanted;
   }
-  /// The install goes on, and then waits for the follower's disk.
+  /// Lets the snapshot transfer run until it stalls on the follower's disk.
   void stall() {
     cluster.host(away).disk_stopped = true;
     cluster.host(away).cut_off = false;
@@ -215,7 +215,7 @@ TEST_CASE_METHOD(HalfInstalled, "an install goes on after a restart on either si
 TEST_CASE_METHOD(HalfInstalled, "half of an earlier snapshot revives no deleted key") {
   if (GENERATE(false, true)) elect(1 + away % 3);
   for (int i = 0; i < 10; ++i) writes.erase(leader, "cold" + std::to_string(i));
-  writes.run(leader, 3000);  // Then no hint names the deleted keys.
+  writes.run(leader, 3000);  // Afterwards, no hint file mentions the deleted keys.
   finish();
 }
 
@@ -246,7 +246,8 @@ TEST_CASE_METHOD(HalfInstalled, "an install that is slower than the clients is g
     cluster.run(milliseconds(1));
     most = std::max(most, cluster.host(leader).disk.used());
   }
-  // As much log as the snapshot has bytes, eight segments, and the two that cause a snapshot.
+  // The retained log may reach the snapshot size plus eight segments, plus the two that trigger a
+  // snapshot.
   CHECK(most <= 2 * before + 10 * kSmallSegment);
   CHECK(given_up(cluster.host(leader), node::Hindrance::too_slow) == 1);
   CHECK(!cluster.node(leader).is_installing());
@@ -387,7 +388,7 @@ TEST_CASE("a part of a snapshot with bytes that no leader sends changes nothing"
   writes.check(away);
 }
 
-/// Whether the last step of `seat` has sent that it needs no snapshot.
+/// Whether `host` replied in its last step that it needs no snapshot.
 bool says_installed(const Host& host) {
   return std::ranges::any_of(host.effects.sends, [](const node::Send& send) {
     const auto frame = wire::decode(ClusterId{7}, send.frame);

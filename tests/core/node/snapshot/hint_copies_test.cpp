@@ -10,10 +10,10 @@ namespace {
 
 constexpr u32 kCopiedKeys = 120;
 
-/// So long that a hint with all keys has several chunks.
+/// Long enough that a hint file with all keys spans several chunks.
 std::string copied_key(u32 number) { return std::to_string(number) + std::string(900, 'k'); }
 
-/// The records alone would give wrong values: some were refused, and some keys were deleted.
+/// Scanning the records alone would give wrong values, because of rejected writes and deletions.
 BenchCluster with_copied_hints(u32 nodes) {
   BenchCluster cluster{nodes, 64ULL << 10};
   const u32 leader = cluster.elect();
@@ -143,7 +143,7 @@ TEST_CASE("a hint that has lost its last chunks hides no keys") {
                                                         bitcask::load_le<u32>(bytes.data() + 4));
   REQUIRE_FALSE(bitcask::all_zero(rest));
   std::ranges::fill(rest, std::byte{0});
-  if (GENERATE(false, true)) {  // Before snowflk 0.3, no chunk said that another follows.
+  if (GENERATE(false, true)) {  // Before snowflk 0.3, chunks had no continuation flag.
     std::vector<std::byte> old;
     const u64 number = first_hint(bitcask::FileKind::hint).number;
     bitcask::HintEncoder encoder{number};

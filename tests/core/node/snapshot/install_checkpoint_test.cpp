@@ -1,4 +1,4 @@
-// Which checkpoint of an install a start goes on from.
+// The checkpoint from which a snapshot install resumes after a restart.
 #include "core/node/snapshot/install_checkpoint.hpp"
 
 #include "core/bitcask/format/hint.hpp"
@@ -21,7 +21,7 @@ void write_checkpoint(testing::StoreRig& rig, u64 next_part, bool synced) {
   rig.settle();
 }
 
-/// Starts again. Returns the part from which the install goes on; 0: there is no checkpoint.
+/// Restarts the store. Returns the part at which the install resumes, or 0 without a checkpoint.
 u64 resumed_part(testing::StoreRig& rig) {
   rig.reopen();
   rig.settle();

@@ -1,4 +1,4 @@
-// Many small records: a directory keeps its bound with its hints, whatever the keys and values are.
+// With many small records, disk usage including hint files stays within the documented bound.
 #include <string>
 
 #include "core/base/prng.hpp"
@@ -25,7 +25,7 @@ class SmallRecords {
     const std::string digits = std::to_string(number);
     return std::string(key_bytes_ - digits.size(), 'k') + digits;
   }
-  /// Sets or deletes so many tenths of the first `count` keys.
+  /// Sets or deletes `tenths`/10 of the first `count` keys.
   void change(std::string_view name, u32 count, u64 tenths) {
     std::vector<std::string> keys;
     for (u32 number = 0; number < count; ++number) {
@@ -51,11 +51,11 @@ class SmallRecords {
   }
   [[nodiscard]] u64 keys() { return cluster.node(1).replica().records().size(); }
   [[nodiscard]] u64 live() { return keys() * bitcask::record_bytes(key_bytes_, value_.size()); }
-  /// That of docs/run/STORAGE.md.
+  /// The disk usage bound from docs/run/STORAGE.md.
   [[nodiscard]] u64 bound() { return 3 * (live() + keys() * key_bytes_) + 4 * kTinySegment; }
   [[nodiscard]] u64 used() { return cluster.host(1).disk.used(); }
 
-  /// Whether a hint has the size of a small record.
+  /// Whether any hint file stores the size of a small record.
   bool hints_are_sized() {
     bool sized = false;
     for (const auto& [file, bytes] : cluster.host(1).disk.contents()) {

@@ -45,7 +45,7 @@ TEST_CASE("the rest of a snapshot is refused, or read as it is, whatever byte is
     }
   }
   state.index = LogIndex{4};
-  CHECK(!decode_rest(state, good));  // Its configuration comes after it.
+  CHECK(!decode_rest(state, good));  // The configuration is newer than the snapshot.
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-// The state of a user's type in snapshots: at its bound, in pieces, and when its fields change.
+// Snapshots of a user type: at the size limit, in chunks, and after its fields change.
 #include <map>
 #include <memory>
 #include <string>
@@ -85,7 +85,7 @@ class Shops {
     for (int ms = 0; cluster.reply(id).empty() && ms < 3000; ++ms) cluster.run(milliseconds(1));
     return cluster.reply(id);
   }
-  /// Returns how many were taken.
+  /// Returns the number of accepted writes.
   int stock(int count, std::size_t bytes) {
     int taken = 0;
     for (int i = 0; i < count; ++i) {

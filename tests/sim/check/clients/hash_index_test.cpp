@@ -1,4 +1,4 @@
-// Numbers by hash: the index answers like a map, even when hashes collide and the table grows.
+// The hash index behaves like a map, even when hashes collide and the table grows.
 #include "sim/check/clients/hash_index.hpp"
 
 #include <map>

@@ -1,4 +1,4 @@
-// The committed log as the witness: histories that it explains, and histories that it does not.
+// Checks histories against the committed log's order, with passing and failing cases.
 #include "sim/check/clients/log_order.hpp"
 
 #include "core/base/hash.hpp"
@@ -43,7 +43,7 @@ struct Run {
     applies(command);
     h.ok(id, reply);
   }
-  /// The finding of both judges.
+  /// The combined result of the log-order check and the linearizability search.
   [[nodiscard]] std::string both(const LinearLimits& limits = {}) const {
     const Finding finding = judge_history(h.history(), log, 0, limits).finding;
     return finding ? finding->property + ": " + finding->sentence : "";
@@ -209,7 +209,7 @@ TEST_CASE("a violation names the few operations that fit no order, and which jud
       "s); process 1: SET x 2 -> OK (0.020 s to 0.021 s); process 2: GET x -> \"1\" (0.024 s to "
       "0.025 s). The log agrees: process 2: GET x -> \"1\" (0.024 s to 0.025 s) fits no state "
       "between entry 11, which others had seen before, and entry 11, the last one applied by then");
-  // Something else may write this key, so only the search can judge it.
+  // Another operation may write this key, so only the full search can decide.
   run.h.unknown(run.h.invoke(3, "DEL x"));
   CHECK(run.both({.steps_max = 2})
             .ends_with(". The search without the log reached its limit and has no verdict"));

@@ -1,4 +1,4 @@
-// Which nodes may refuse, and what proves that a cluster cannot go on.
+// When a node may stop serving because of corruption, and what proves a cluster unrecoverable.
 #include "sim/check/convergence/certificate.hpp"
 
 #include "sim/scenario/run/run.hpp"
@@ -28,7 +28,7 @@ void restart_after_power_cut(CheckedRun& run, NodeId node) {
   CHECK(run.run_for(seconds(2)));
 }
 
-/// Turns a bit in entry 2 of all nodes but one, so that they refuse.
+/// Flips a bit in entry 2 on all nodes but `one`, so that they report corruption.
 void spoil_all_but(CheckedRun& run, NodeId one) {
   for (const NodeId node : run.world.nodes()) {
     if (node == one) continue;
@@ -38,7 +38,7 @@ void spoil_all_but(CheckedRun& run, NodeId one) {
   }
 }
 
-/// The first two of three nodes refuse.
+/// A run in which the first two of three nodes report corruption.
 CheckedRun two_of_three_refuse() {
   CheckedRun run{small_world()};
   REQUIRE(run.run_for(seconds(3)));
@@ -75,7 +75,7 @@ TEST_CASE("rot excuses a node that refuses, and enough such nodes excuse a clust
 TEST_CASE("damage elsewhere on the disk is no excuse") {
   CheckedRun run = two_of_three_refuse();
   Certificate certificate = certify(run.world, committed_log_of(*run.checks));
-  // Damage in another file, or damage that never happened, does not explain the refusal.
+  // Corruption in another file, or that was never injected, does not justify the node's report.
   const DiskDamage real = certificate.refusals[0].damages[0];
   DiskDamage& claimed = certificate.refusals[0].damages[0];
   const auto why = [&] {
@@ -89,7 +89,7 @@ TEST_CASE("damage elsewhere on the disk is no excuse") {
   claimed = real;
   CHECK_FALSE(why());
 
-  // The refusal must match the place, not just the disk: rotten metadata does not excuse the log.
+  // The location must match, not just the disk: corrupt metadata does not explain a corrupt log.
   REQUIRE(ScriptControls{run.world}.rot_byte(NodeId{1}, bitcask::FileId{bitcask::FileKind::meta, 0},
                                              0));
   CHECK(explaining_damage(run.world, NodeId{1}) == std::vector<DiskDamage>{real});
@@ -218,8 +218,8 @@ TEST_CASE("a turned bit is recorded with its file") {
 TEST_CASE("no false alarm if a segment loses its first batch, or an unlisted file comes back") {
   const auto swarm = scenario::parse(R"({"story": "s", "swarm": true})");
   REQUIRE(swarm);
-  // In three worlds the lost batch began a segment, and the node misses it at the end of the
-  // segment before. In one world a lost file comes back that no manifest lists any more.
+  // In three of these worlds, the lost batch was the first of a segment, and the node reports it at
+  // the end of the previous one. In the other, a lost file reappears that no manifest lists.
   for (const u64 seed : {6360U, 7099U, 19973U, 13339U}) {
     const scenario::RunResult result = scenario::run(*swarm, seed, nullptr);
     INFO("seed " << seed << ": " << (result.violation ? result.violation->sentence : ""));

@@ -15,7 +15,7 @@ WorldOptions rolling() {
   return options;
 }
 
-/// Node 2 of such a world.
+/// Feeds the checker a simulated shutdown of node 2.
 class Stopping {
  public:
   explicit Stopping(const WorldOptions& options = rolling()) : check_(options) {

@@ -44,7 +44,7 @@ const node::Event kAsks = raft::Event{raft::PreVoteStarted{}};
 
 TEST_CASE("after a vote or a message of its leader, a node waits for its election timeout") {
   Follower node;
-  CHECK_FALSE(node.step({}, {kAsks}));  // nothing is known of the time before
+  CHECK_FALSE(node.step({}, {kAsks}));  // no earlier timer reset is known
   CHECK_FALSE(node.step(milliseconds(150), {kAsks}));
   CHECK_FALSE(node.step({}, {kVoted}));
   CHECK_FALSE(node.step(milliseconds(100), {}));

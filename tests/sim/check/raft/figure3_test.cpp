@@ -1,5 +1,5 @@
-// The checks of Figure 3, and of what nodes promise. Each one finds the violation that it is for,
-// and accepts correct behaviour, however odd it looks.
+// The checkers for Figure 3 and for durability. Each must detect its own violation, and accept
+// correct behaviour, however unusual.
 #include "sim/check/raft/election_safety.hpp"
 #include "sim/check/raft/leader_append_only.hpp"
 #include "sim/check/raft/leader_completeness.hpp"
@@ -239,7 +239,7 @@ TEST_CASE("acknowledged entries: entries that a later leader overwrote are no lo
   StepScript<AcknowledgedEntries> check;
   check.starts(2, {}).in_term(2, 1).appends(2, {1, 1, 1}).sends(2, 1, stored(1, 3));
   check.in_term(2, 2).truncates(2, 2).appends(2, {2, 2});
-  check.sends(2, 1, stored(1, 3));  // held back until the disk was done; it no longer counts
+  check.sends(2, 1, stored(1, 3));  // a stale reply that was waiting for the disk
   check.starts(2, {1});
   CHECK(check.sentence().empty());
   check.in_term(2, 2).appends(2, {2, 2}).sends(2, 3, stored(2, 3)).starts(2, {1, 1, 1});

@@ -85,7 +85,7 @@ struct After {
   u64 commit = 0;
 };
 
-/// Steps of three nodes, one after another, until one is not allowed.
+/// Feeds the checker scripted steps of three nodes, up to the first violation.
 class Script {
  public:
   /// The first step of an incarnation.
@@ -125,7 +125,7 @@ class Script {
                  {.term = 1, .vote = 1, .role = Role::leader, .log = {1}});
   }
 
-  /// The violation that was found; empty: none.
+  /// The violation that was found, or empty if none.
   [[nodiscard]] std::string found() const {
     if (!found_) return "";
     CHECK(found_->property == "refinement");
@@ -286,9 +286,9 @@ TEST_CASE("refinement: HandleAppendEntriesRequest truncates the log only at a co
   good.starts(2, held);
   good.hears(2, 1, Entries{.term = 3, .prev = 1, .prev_term = 1, .terms = {1}}, held);  // delayed
   good.hears(2, 1, Entries{.term = 3, .prev = 2, .prev_term = 1, .terms = {3, 3}},
-             held);  // no room
+             held);  // disk full
   good.hears(2, 1, Entries{.term = 3, .prev = 2, .prev_term = 1, .terms = {3, 3}},
-             {.term = 3, .log = {1, 1, 3}});  // room for one
+             {.term = 3, .log = {1, 1, 3}});  // space for one entry
   CHECK(good.found().empty());
   Script shortens;
   shortens.starts(2, held);
@@ -319,8 +319,8 @@ TEST_CASE("refinement: an entry that changes within the log is found in any step
         "node 2 has entry 3 with a wrong term, which should be 2");
   CHECK(Script{script}.hears(2, 1, Entries{.term = 3, .prev = 4, .prev_term = 3}, longer).found() ==
         "node 2 has entry 2 with a wrong term, which should be 1");
-  // If there are many terms, a quiet step compares some of them, and any received message the
-  // newest ones.
+  // With many terms in the log, an idle step compares only some of them, and a step that receives a
+  // message compares the newest.
   After many{.term = 20, .log = {}};
   for (u64 term = 1; term <= 20; ++term) many.log.push_back(term);
   Script quiet;
@@ -454,7 +454,7 @@ TEST_CASE("refinement: a late message of an earlier leadership says only what wa
         "node 1 sent entries 1 to 2 that were not in its log as leader of term 1");
   CHECK(Script{script}.sends(1, 3, Entries{.term = 1, .terms = {1}, .commit = 2}).found() ==
         "node 1 sent leaderCommit 2, but its commitIndex was 1 as leader of term 1");
-  // A crash does not allow it to say more.
+  // A crash does not widen the set of messages that the node may send.
   script.starts(1, {.term = 2, .log = {1, 2}, .commit = 1});
   CHECK(Script{script}.sends(1, 3, all).found().empty());
   CHECK_FALSE(Script{script}.sends(1, 3, Entries{.term = 1, .commit = 99}).found().empty());
@@ -466,7 +466,7 @@ TEST_CASE("a leader may be elected, append its no-op and step down in one step")
   Script elected;
   elected.starts(1).becomes(1, candidate).leads_for_a_step(1, 2, raft::Message{vote(1)}, over);
   CHECK(elected.found() == "");
-  // A node that claims to have been elected without a majority is found as before.
+  // An election without a majority is still detected.
   Script alone;
   alone.starts(1).becomes(1, candidate).leads_for_a_step(1, 2, raft::Message{vote(1, false)}, over);
   CHECK(alone.found() != "");

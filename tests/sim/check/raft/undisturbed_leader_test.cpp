@@ -39,7 +39,7 @@ class Watched {
     view_.events = {};
     return *this;
   }
-  /// Receives a vote request `later`, and is in term `after` then.
+  /// Delivers a vote request after the delay `later`, leaving the node in term `after`.
   std::string is_asked(Duration later, Term term, Term after) {
     raft::RequestVote message{};
     message.term = term;

@@ -1,4 +1,4 @@
-// When the faults stop, a cluster recovers soon, whatever the faults had begun.
+// A cluster recovers promptly once faults stop, whatever state they left it in.
 #include <string>
 
 #include "sim/scenario/run/run.hpp"

@@ -1,4 +1,4 @@
-// Nodes that are left out of the healing and stay in a fault for good. The others must continue.
+// Nodes whose faults are never healed. The rest of the cluster must keep making progress.
 #include <set>
 
 #include "sim/scenario/run/run.hpp"
@@ -12,7 +12,7 @@
 namespace snowflk::sim::scenario {
 namespace {
 
-/// Keeps the world at the end of a run, the nodes that were left out, and all that was said.
+/// Records the final world, the nodes that were not healed, and all output.
 class Last final : public Watcher {
  public:
   void event(const World&, const StepRecord& record) override {
@@ -32,7 +32,7 @@ RunResult run_of(const Scenario& scenario, Last& last, u64 seed = 1) {
   return result;
 }
 
-/// Leaves out the leader of three nodes under load.
+/// Three nodes under load, whose leader stays faulty.
 Scenario leader_left_out(std::string_view how, const std::string& more = {}) {
   return scenario_of(R"("workload": {"clients": 3, "operations": 200, "think_mean": "10ms"},
       "script": [{"until": "leader", "as": "old"}, {"run": "300ms"},

@@ -1,4 +1,4 @@
-// What a ledger counts, and what it reports as never hit.
+// Fault coverage: what is counted, and what is reported as never hit.
 #include "sim/scenario/coverage/ledger.hpp"
 
 #include <algorithm>
@@ -25,7 +25,7 @@ bool lacks(const LedgerCounts& counts, const std::string& pair) {
 TEST_CASE("an empty ledger lacks every pair that a swarm can draw") {
   CHECK(never_hit(LedgerCounts{}).size() == expected_pairs() + 2 * all_marks().size());
   CHECK(lacks(LedgerCounts{}, "wipe x rotation"));
-  CHECK(!lacks(LedgerCounts{}, "lying_sync x rest"));  // no swarm draws it
+  CHECK(!lacks(LedgerCounts{}, "lying_sync x rest"));  // never generated randomly
 }
 
 TEST_CASE("a crash is counted in the phase in which it came") {

@@ -1,4 +1,4 @@
-// Which marks the core has, and which outcomes their conditions had in a run.
+// The core's coverage points, and the outcomes recorded for them in a run.
 #include "sim/scenario/coverage/marks.hpp"
 
 #include <algorithm>

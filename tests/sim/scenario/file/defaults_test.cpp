@@ -1,4 +1,4 @@
-// The form of a scenario chooses the defaults of its nodes.
+// A scenario's format version selects the default node options.
 #include "sim/scenario/file/defaults.hpp"
 
 #include <string>
@@ -17,7 +17,7 @@ const std::string kExpiringKey = R"("script": [{"until": "leader"},
     {"propose": ["GET", "x"], "as": "get"}, {"run": "1s"}],
     "expect": {"reply": {"set": "OK", "get": null}})";
 
-/// Why the file is refused, or what its author is told; empty: nothing.
+/// The parse error or warning for the file, or an empty string.
 std::string remark_on(const std::string& members) {
   const auto scenario = parse(R"({"story": "s", )" + members + "}");
   if (!scenario) return describe("refused", scenario.error());
@@ -25,7 +25,7 @@ std::string remark_on(const std::string& members) {
   return note ? describe("noted", *note) : "";
 }
 
-/// All options of a run that differ from those of form 1.
+/// The options of a run that differ from the defaults of format version 1.
 std::string spelled_out(const Scenario& scenario) {
   WorldOptions options = run_options(scenario, scenario.seed);
   options.safety_only = false;

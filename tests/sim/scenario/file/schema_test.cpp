@@ -1,5 +1,4 @@
-// The schema for editors and the tables of the document agree with the parser. SNOWFLK_REWRITE=1
-// rewrites both.
+// The JSON schema and the manual's tables match the parser. SNOWFLK_REWRITE=1 regenerates both.
 #include "sim/scenario/file/schema/schema.hpp"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
-// Recorded schedules. Whatever is not by hand takes no time, and a step that finds nothing to act
-// on is passed over. A schedule that is written to a file and read again gives the same run.
+// Recorded schedules. Events that are not manually scheduled take no time, and a step with nothing
+// to act on is skipped. A schedule gives the same run after a round trip through a file.
 #include "sim/scenario/file/write.hpp"
 #include "sim/scenario/run/run.hpp"
 #include "tests/catch.hpp"
@@ -61,7 +61,7 @@ TEST_CASE("a disk operation that a script makes fail stops its node, which is no
 }
 
 TEST_CASE("finishing all operations of a disk includes those that follow from them") {
-  // Its vote for itself; then, as it leads, the first entry of its term.
+  // Node 1 persists its own vote, and then, as leader, the first entry of its term.
   const RunResult result = run(recorded(R"({"hold_disk": 1}, {"campaign": 1}, {"exchange": [1, 2]},
     {"finish": 1, "all": true}, {"exchange": [1, 2]}, {"expect": {"role": {"1": "leader"}}},
     {"finish": 1, "all": true, "lane": "log"}, {"exchange": [1, 2]},

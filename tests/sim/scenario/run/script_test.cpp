@@ -1,4 +1,4 @@
-// What the verbs of a script do, and when.
+// The effect and timing of each script command.
 #include <algorithm>
 
 #include "sim/scenario/run/run.hpp"
@@ -12,7 +12,7 @@ RunResult run_of(const std::string& members, Watcher* watcher = nullptr) {
   return run(scenario_of(members), 1, watcher);
 }
 
-/// A script that elects n1 of three nodes by hand, and then does `steps`.
+/// A script that elects n1 of three nodes with manual timers, and then runs `steps`.
 std::string with_leader(const std::string& steps) {
   return R"("by_hand": ["timers"], "script": [
     {"until": {"role": {"1": "follower", "2": "follower", "3": "follower"}}}, {"until": "idle"},
@@ -26,7 +26,7 @@ bool passes(const std::string& members) {
   return !result.violation;
 }
 
-/// Whether the run ends in a mistake of the scenario, whose sentence ends with `with`.
+/// Whether the run fails with a scenario error whose message ends in `with`.
 bool is_mistake(const std::string& members, std::string_view with) {
   const RunResult result = run_of(members);
   if (!result.violation) return false;

@@ -1,5 +1,5 @@
-// Optional steps, rest after each step, time that passes on one node alone, and what a script can
-// expect of single nodes.
+// Optional steps, running to quiescence after each step, advancing a single node's clock, and
+// per-node expectations.
 #include "sim/scenario/file/write.hpp"
 #include "sim/scenario/run/run.hpp"
 #include "tests/catch.hpp"
@@ -31,7 +31,7 @@ TEST_CASE("an optional step that finds nothing to act on is skipped") {
   CHECK(fault_of(rested_leader(R"({"deliver": "pre_vote", "optional": true}, {"resume": 1,
     "optional": true}, {"finish": 2, "optional": true}, {"by_hand": []})"))
             .empty());
-  // What was ordered for later need not come either. The next order still must.
+  // An optional deferred fault need not fire. A later non-optional one still must.
   const std::string never = R"({"fail": 1, "operation": "unlink", "optional": true}, )";
   CHECK(fault_of(rested_leader(never + R"({"by_hand": []})")).empty());
   CHECK(fault_of(rested_leader(never + R"({"fail": 2, "operation": "unlink"}, {"by_hand": []})"))

@@ -1,4 +1,4 @@
-// Durations, shares and links as scenarios write them.
+// The scenario syntax for durations, percentages and links.
 #include "sim/scenario/syntax/quantity.hpp"
 
 #include "sim/scenario/syntax/reference.hpp"

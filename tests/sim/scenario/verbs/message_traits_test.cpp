@@ -1,5 +1,5 @@
-// A step can choose a message by its term, its last entry, whether it has entries, and whether it
-// says yes.
+// A step can select a message by its term, its last entry, whether it has entries, and whether it
+// is a positive reply.
 #include "sim/scenario/run/run.hpp"
 #include "tests/catch.hpp"
 #include "tests/sim/scenario/scenario_of.hpp"
@@ -7,7 +7,7 @@
 namespace snowflk::sim::scenario {
 namespace {
 
-/// What is wrong in the end after these steps by hand; empty: nothing.
+/// Runs the manually scheduled `steps`. Returns the failure message, or an empty string.
 std::string fault_after(const std::string& steps) {
   const RunResult result =
       run(scenario_of(R"("rest_after_steps": true, "heal": false, "by_hand": ["timers", "messages"],
@@ -17,13 +17,13 @@ std::string fault_after(const std::string& steps) {
   return result.violation ? result.violation->sentence : std::string{};
 }
 
-/// n1 leads, and its first entry, of term 1, waits on the way to n2 and n3 in that order.
+/// n1 leads term 1. Its first entry is in flight to n2 and n3, in that order.
 constexpr const char* kElected = R"({"campaign": 1}, {"deliver": "pre_vote", "link": "1->2"},
   {"deliver": "pre_vote_reply"}, {"deliver": "request_vote", "link": "1->2"},
   {"deliver": "request_vote_reply"}, {"expect": {"role": {"1": "leader"}}}, )";
 
 TEST_CASE("a vote is chosen by its answer, not by its place") {
-  // n3 has voted for itself, so it says no to n1. Its answer comes first.
+  // n3 has voted for itself, so it rejects n1. Its reply comes first.
   const std::string two_answers = R"({"campaign": 1, "pre_vote": false},
     {"campaign": 3, "pre_vote": false}, {"deliver": "request_vote", "link": "1->3"},
     {"deliver": "request_vote", "link": "1->2"}, )";

@@ -1,10 +1,10 @@
-// A step does what it says, or the run says why it cannot.
+// A script step either takes effect, or the run reports why it cannot.
 #include "tests/sim/scenario/scenario_of.hpp"
 
 namespace snowflk::sim::scenario {
 namespace {
 
-/// The sentence with which the scenario is refused or fails; empty: it passes.
+/// The scenario's parse error or failure message, or an empty string if it passes.
 std::string complaint_of(const std::string& members) {
   const auto scenario = parse(R"({"story": "s", )" + members + "}");
   if (!scenario) return scenario.error().text;

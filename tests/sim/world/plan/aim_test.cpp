@@ -1,4 +1,4 @@
-// Aimed faults follow rare events, and hardly ever common ones.
+// Targeted faults are triggered by rare events, and hardly ever by common ones.
 #include "sim/world/plan/aim.hpp"
 
 #include "tests/catch.hpp"
@@ -7,7 +7,7 @@ namespace snowflk::sim {
 namespace {
 
 struct AimedHits {
-  u64 after_rare = 0;  // within eight steps
+  u64 after_rare = 0;  // faults within eight steps of the rare event
   u64 others = 0;
 };
 

@@ -19,7 +19,7 @@ struct Share {
   u64 fired = 0;
 };
 
-/// By class.
+/// Keyed by fault class name.
 using Shares = std::map<std::string, Share, std::less<>>;
 
 void note(Shares& shares, std::string_view name, bool enabled, u64 times) {
@@ -77,7 +77,7 @@ void note_classes(Shares& shares, const World& world) {
   }
 }
 
-/// These classes come only with a focus, or since generator 10.
+/// These fault classes occur only in a fault profile, or since generator version 10.
 void note_rare_classes(Shares& shares) {
   using enum FaultClass;
   for (u64 seed = 1; seed <= kSeeds * 10; ++seed) {
@@ -93,14 +93,14 @@ void note_rare_classes(Shares& shares) {
     for (const FaultRow& row : kFaultRows) {
       const FaultClass kind = row.kind;
       if (kind < roll_back) continue;
-      // An aimed fault may be of a class that is off.
+      // A targeted fault may belong to a disabled class.
       if (!world.faults().enabled(kind) && world.faults().enabled(aimed)) continue;
       note(shares, name_of(kind), world.faults().enabled(kind), world.faults().counted(kind));
     }
   }
 }
 
-/// What the faults have caused, also in the worlds with an early focus.
+/// Counts the consequences of faults, including in worlds with a fault profile.
 struct Effects {
   u64 torn_tails = 0;
   u64 truncations = 0;

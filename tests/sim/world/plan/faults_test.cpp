@@ -22,8 +22,8 @@ FaultOptions every_class() {
   return options;
 }
 
-/// The first faults in the order of time, except those of `left_out`. Before each fault, that class
-/// draws `draws_more` numbers more.
+/// The first faults in time order, excluding the class `left_out`. That class consumes `draws_more`
+/// extra random numbers before each fault.
 std::vector<std::string> drawn(u64 seed, const FaultOptions& options, FaultClass left_out,
                                u32 draws_more) {
   Faults faults{seed, kNodes, options};
