@@ -1,5 +1,5 @@
-// Where a run deviates from what its seed draws: a crash point, forks, priorities. `sim explore`
-// tries these and writes down what it finds as a scenario like any other (docs/test/EXPLORE.md).
+// Changes to the execution that a seed produces: a crash point, reseeding (forks) and priority
+// scheduling. `sim explore` searches these and saves its findings as ordinary scenarios.
 #pragma once
 
 #include <expected>
@@ -14,24 +14,24 @@
 
 namespace snowflk::sim::scenario {
 
-/// A node crashes at one effect of one event. With it the chaos ends: the node is started again,
-/// all faults stop, and the cluster must converge. Script and expectations end there too.
+/// Crashes a node at one effect of one event. Faults then stop, the node restarts, and the cluster
+/// must converge. The rest of the script and the expectations are skipped.
 struct CrashPoint {
-  u64 event = 0;  // the one that has, or would have had, the effect
+  u64 event = 0;  // the event that produces the effect
   NodeId node;
-  bool before = false;  // else after it
-  std::string effect;   // as in Trap
+  bool before = false;  // crash before the effect rather than after it
+  std::string effect;   // a disk operation, a message type or "reply"
   u32 nth = 1;          // of its kind, in this event
   CrashKind crash = CrashKind::process;
-  std::string keep = {};  // of unsynced data, if the machine crashes (Disk::choose)
+  std::string keep = {};  // which unsynced data survives a power cut (Disk::choose)
   friend bool operator==(const CrashPoint&, const CrashPoint&) = default;
 };
 
-/// From this event on, random draws start anew.
+/// Reseeds the random number generators in the middle of a run.
 struct ForkPoint {
   u64 event = 0;  // so many events come before the fork
   u64 seed = 0;
-  u32 fault_at = 0;  // A random fault is aimed at this node; 0: at none.
+  u32 fault_at = 0;  // injects a random fault at this node; 0 for none
   friend bool operator==(const ForkPoint&, const ForkPoint&) = default;
 };
 

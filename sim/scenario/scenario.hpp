@@ -1,7 +1,7 @@
-// A scenario as read from its file: a cluster, its faults and clients, a script, and what must
-// hold.
+// A parsed scenario file: a cluster, its faults and clients, a script, and expectations.
 //
-// Only data is here. verbs_*.cpp has what verbs do, and claims.cpp what claims mean.
+// This is plain data, so that the shrinker can copy and edit it. parse() validates it once, and
+// later code relies on that. verbs/ executes the steps, and run/ evaluates the expectations.
 #pragma once
 
 #include <expected>
@@ -21,7 +21,7 @@ namespace snowflk::sim::scenario {
 
 struct Scenario {
   const machine::Type* type = &kv::key_value_type();  // what the nodes replicate
-  const AnyProtocol* user_code = nullptr;             // a user's; then the mode is `protocol`
+  const AnyProtocol* user_code = nullptr;  // a user's Raft or store; implies mode `protocol`
   Scope scope;
   std::string story;
   u32 nodes = 3;
@@ -32,9 +32,9 @@ struct Scenario {
   bool heal = true;                  // in the end all faults stop, and the cluster must converge
   bool recorded = false;             // the script is a recorded schedule, or a part of one
   bool rest_after_steps = false;     // see comes_to_rest()
-  bool under_way = false;            // a crash may leave a part of what waits for `finish`
-  bool checked = true;               // false: only a watcher judges the run; no file can say so
-  std::vector<std::string> by_hand;  // some of kByHandWords: these happen only by the script
+  bool under_way = false;            // a crash may partly apply a held disk operation
+  bool checked = true;               // false disables the checkers; not settable from a file
+  std::vector<std::string> by_hand;  // the manually scheduled event kinds
   std::vector<StartingLog> start;
   std::vector<Step> compacted;  // These steps make the snapshots of `start`, before the script.
   std::vector<i64> versions;    // by id - 1; may be shorter than the cluster
@@ -43,11 +43,11 @@ struct Scenario {
   std::vector<Claim> expect;
   std::optional<ViolationKind> verdict;  // how every run must end; nothing: it must pass
   std::string property;                  // the property that it must break then; empty: any
-  Value file;                            // checked; options_of() applies its options
+  Value file;                            // the validated JSON, read by options_of()
   u64 hash = 0;                          // of the file's bytes
 
   [[nodiscard]] const System& system() const { return system_of(user_code, mode); }
-  /// Whether all that the script does not drive by hand happens at once after each step.
+  /// Whether automatically scheduled events run to quiescence after each step.
   [[nodiscard]] bool comes_to_rest() const { return recorded || rest_after_steps; }
 };
 
@@ -65,7 +65,8 @@ std::expected<Scenario, ParseError> parse(std::string_view bytes,
 /// workload.
 WorldOptions quiet_options(const Scenario& scenario);
 
-/// What `seed` draws for a swarm. From form 2 on, no node begins in a release before the form's.
+/// The options that `seed` generates for a swarm. Since format version 2, no node starts on a
+/// release older than the format's default.
 WorldOptions drawn_options(const Scenario& scenario, u64 seed);
 
 /// `base`, changed where the file sets options. `base` is quiet_options() or drawn_options().

@@ -80,7 +80,7 @@ enum class Verb : u8 {
   truncate_file,
   mend,
   lie,
-  honest,  // the last
+  honest,  // must stay the last enumerator
 };
 std::string_view name_of(Verb verb);
 
@@ -111,12 +111,12 @@ struct Step {
     return checked(args_if<Args>());
   }
 
-  /// The claims of `expect` or `until`; empty for other verbs.
+  /// The expectations of an `expect` or `until` step; empty for other verbs.
   [[nodiscard]] std::span<const Claim> claims() const;
   /// Whether the step arms a crash that a later effect triggers.
   [[nodiscard]] bool is_deferred_crash() const;
 
-  Verb verb = Verb::none;  // assign it directly only within a family, to keep the arguments
+  Verb verb = Verb::none;  // use set_verb() unless both verbs have the same argument type
   bool optional = false;   // the step is skipped if it has nothing to act on
 
   // The targets. The shrinker filters and renumbers them without knowing the verb.

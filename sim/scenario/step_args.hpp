@@ -19,7 +19,7 @@ struct IntervalArgs {
 /// until, expect
 struct ConditionArgs {
   std::vector<Claim> claims = {};
-  std::string keyword = {};  // one of kConditionWords, instead of claims
+  std::string keyword = {};  // one of kConditionWords, instead of expectations
   Duration timeout = seconds(10);
   std::string leader_name = {};
 };

@@ -2,9 +2,9 @@
 //
 //   int main(int argc, char** argv) { return snowflk::main<MyRaft>(argc, argv); }
 //
-// One object of your class is one server, from its start to its crash. It does no I/O: its Host
-// gives it time, random numbers, a network and a disk. An exception ends the run with the
-// property `no_exception`.
+// One object of your class is one server, from startup until it crashes. It is sans-IO: its Host
+// provides time, randomness, a network and a disk. All callbacks run on one thread. An exception
+// fails the run as a violation of `no_exception`.
 #pragma once
 
 #include <chrono>
@@ -59,7 +59,7 @@ struct Entry {
   std::string command{};
 };
 
-/// What is durable on a server's disk. The simulator only keeps it: the checks read entry().
+/// A server's durable state, passed to its constructor at each start.
 struct Stored {
   std::uint64_t term = 0;
   std::uint32_t vote = 0;    // for whom it voted in that term; 0: nobody
@@ -73,7 +73,7 @@ struct Status {
   std::uint32_t vote = 0;
   std::uint64_t last_index = 0;  // of its log; 0: the log is empty
   std::uint64_t commit_index = 0;
-  std::uint32_t leader = 0;  // whom it follows, for stories and pages; 0: it does not say
+  std::uint32_t leader = 0;  // the known leader, for stories and HTML reports; 0 if not reported
 };
 
 /// A leader's nextIndex and matchIndex for one follower.
@@ -93,8 +93,8 @@ struct Settings {
   Time heartbeat_interval{};
 };
 
-/// The machine of one server. It outlives the server. A wrong argument ends the run with the
-/// property `interface`.
+/// The simulated machine of one server, which it outlives. Not thread-safe. An invalid argument
+/// does not throw: it fails the run as a violation of `interface`.
 class Host {
  public:
   Host& operator=(const Host&) = delete;
@@ -104,26 +104,26 @@ class Host {
   [[nodiscard]] virtual Time now() const = 0;
   /// A number below `bound`, which must not be 0.
   virtual std::uint64_t random(std::uint64_t bound) = 0;
-  /// Draws a span between the shortest and the longest election timeout.
+  /// Returns a random election timeout within the configured range.
   Time election_timeout() {
     const Time spread = settings().election_timeout_max - settings().election_timeout_min;
     const std::uint64_t drawn = random(static_cast<std::uint64_t>(spread.count()) + 1);
     return settings().election_timeout_min + Time{static_cast<Time::rep>(drawn)};
   }
-  /// on_timeout() comes once, at `deadline` or later. There is one timer, so this replaces the
-  /// previous deadline. Time::max() stops the timer.
+  /// Schedules one on_timeout() call, at or after `deadline`. There is a single timer, so this
+  /// replaces the previous deadline. Time::max() cancels it.
   virtual void wake_at(Time deadline) = 0;
 
   /// `to` is another server, and `name` one of the class's `messages`. The message may be lost,
   /// delayed, reordered or duplicated, but its bytes never change.
   virtual void send(std::uint32_t to, std::string_view name, std::string_view bytes) = 0;
 
-  /// These two are durable when they return. `entries` replace all entries from the index `first`
-  /// on, so a call without entries truncates the log.
+  /// Synchronous writes: durable on return. `entries` replace the log from index `first`, which
+  /// must leave no gap. A call without entries truncates the log.
   virtual void store_vote(std::uint64_t term, std::uint32_t vote) = 0;
   virtual void store_entries(std::uint64_t first, std::span<const Entry> entries) = 0;
-  /// These two complete later, in the order of the calls. Each returns a number, counted from 1 at
-  /// each start, and on_written() then gets it. A crash before that may or may not lose the write.
+  /// Asynchronous writes, completed in call order. Each returns a sequence number (from 1 at each
+  /// start) that on_written() receives. A crash before then may or may not lose the write.
   virtual std::uint64_t write_vote(std::uint64_t term, std::uint32_t vote) = 0;
   virtual std::uint64_t write_entries(std::uint64_t first, std::span<const Entry> entries) = 0;
 
@@ -138,7 +138,7 @@ class Host {
 /// A Raft that the simulator can run. These members are optional:
 ///
 ///   void on_written(protocol::Host&, std::uint64_t number);  // needed if a write completes later
-///   static std::string describe(std::string_view name, std::string_view bytes);  // for pages
+///   static std::string describe(std::string_view name, std::string_view bytes);  // for reports
 ///   protocol::Progress progress(std::uint32_t follower) const;  // checked while it leads
 ///   static constexpr protocol::Survives survives{.reordering = false, .duplicates = false};
 ///   static constexpr bool copyable = true;  // A copy shares nothing with the original, and the
@@ -156,7 +156,7 @@ concept Protocol = requires(Raft& raft, const Raft& seen, protocol::Host& host,
   { seen.entry(index) } -> std::convertible_to<protocol::Entry>;  // 1 <= index <= last_index
 };
 
-// ---- The same without templates, as snowflk's library sees it ---------------------------------
+// ---- Type-erased interface used by the library ----
 
 class AnyServer {
  public:
@@ -168,13 +168,13 @@ class AnyServer {
                           std::string_view bytes) = 0;
   virtual void on_timeout(protocol::Host& host) = 0;
   virtual void on_proposal(protocol::Host& host, std::string_view command) = 0;
-  /// False: the class has no on_written().
+  /// Returns false if the class has no on_written().
   virtual bool on_written(protocol::Host& host, std::uint64_t number) = 0;
   [[nodiscard]] virtual protocol::Status status() const = 0;
   virtual void read_entry(std::uint64_t index, protocol::Entry& into) const = 0;
   /// Null: the class is not copyable.
   [[nodiscard]] virtual std::unique_ptr<AnyServer> copy() const = 0;
-  /// For a server in another process: what it has printed in the last call, and whether it is gone.
+  /// For an external program: its output during the last call, and whether its process is gone.
   [[nodiscard]] virtual std::string_view printed() const { return {}; }
   [[nodiscard]] virtual bool is_lost() const { return false; }
   /// Returns nullopt if the server does not report its progress.
@@ -192,7 +192,7 @@ struct AnyProtocol {
   bool copyable = false;
   std::unique_ptr<AnyServer> (*start)(protocol::Host&, const protocol::Stored&) = nullptr;
   std::string (*describe)(std::string_view name, std::string_view bytes) = nullptr;
-  // Only a program that `--node` runs has these two.
+  // `command` and `renew` are set only for an external program (`--node`).
   std::string command{};
   void (*renew)() = nullptr;        // Servers that start later get a new process.
   const AnyStore* store = nullptr;  // Null for a Raft. A store (store_node.hpp) has no `start`.
@@ -204,7 +204,7 @@ int run_program(const AnyProtocol& raft, int argc, char** argv);
 
 namespace detail {
 
-/// Such a class is meant as a Protocol, so the compiler says what it lacks to be one.
+/// A loose match, so that an incomplete class gets a compiler error naming the missing member.
 template <class Raft>
 concept MeantAsProtocol = !requires { typename Raft::commands; } &&
                           (requires { Raft::messages; } || requires { &Raft::on_message; });
@@ -283,7 +283,7 @@ const AnyProtocol& protocol_of() {
   return kProtocol;
 }
 
-/// The simulator's commands, for your Raft. Returns the exit code.
+/// Runs the simulator's command line on your Raft. Returns the exit code.
 template <detail::MeantAsProtocol Raft>
 int main(int argc, char** argv) {
   return run_program(protocol_of<Raft>(), argc, argv);

@@ -21,7 +21,7 @@ namespace snowflk {
 /// Clusters of one to eight nodes, with clients and with faults of networks, disks, clocks and
 /// processes. A world shrinks to fewer clients and operations, to rare faults, and then to none.
 inline rc::Gen<SimWorld> worlds() {
-  // A small world is not simpler to judge, so the first case has RapidCheck's full size already.
+  // Ignore RapidCheck's size parameter, so that even the first case uses the full range.
   const auto between = [](std::uint64_t low, std::uint64_t high) {
     return rc::gen::resize(rc::kNominalSize, rc::gen::inRange<std::uint64_t>(low, high + 1));
   };

@@ -2,8 +2,9 @@
 //
 //   int main(int argc, char** argv) { return snowflk::main<MyNode>(argc, argv); }
 //
-// One object of your class is one node, from its start to its crash. It does no I/O: its Host gives
-// it time, random numbers, a network and a disk. The simulator does not look into it.
+// One object of your class is one node, from startup until it crashes. It is sans-IO: its Host
+// provides time, randomness, a network and a disk. The simulator treats it as a black box, and runs
+// all callbacks on one thread.
 #pragma once
 
 #include <map>
@@ -20,7 +21,7 @@ using protocol::Time;
 enum class Operation : std::uint8_t { read, write, cas };
 
 struct Request {
-  std::uint64_t id = 0;  // No other request of the run has it, on any node.
+  std::uint64_t id = 0;  // unique across all nodes of the run
   Operation operation = Operation::read;
   std::string key{};
   std::string value{};     // of a write or a cas
@@ -40,40 +41,41 @@ struct Start {
 
 using Fields = std::vector<std::pair<std::string, std::string>>;
 
-/// The machine of one node. It outlives the node. A wrong argument ends the run with the property
-/// `interface`.
+/// The simulated machine of one node, which it outlives. Not thread-safe. An invalid argument does
+/// not throw: it fails the run as a violation of `interface`.
 class Host {
  public:
   Host(const Host&) = delete;
   Host& operator=(const Host&) = delete;
 
-  /// It never goes back. No time passes during a call. Clocks differ in origin and rate.
+  /// Monotonic time, constant during a callback. The nodes' clocks differ in origin and rate.
   [[nodiscard]] virtual Time now() const = 0;
   /// A number below `bound`, which must not be 0.
   virtual std::uint64_t random(std::uint64_t bound) = 0;
   /// `name` is one of the class's `messages`. A message to itself arrives right after this call.
   virtual void send(std::uint32_t to, std::string_view name, std::string_view bytes) = 0;
-  /// on_timer() comes once. This replaces a timer of the same name.
+  /// Schedules one on_timer() call, replacing any timer of the same name.
   virtual void set_timer(std::string_view name, Time after) = 0;
   virtual void cancel_timer(std::string_view name) = 0;
-  /// These two become durable later, each as a whole, in the order of the calls. Each returns a
-  /// number, counted from 1 at each start, and on_written() then gets it.
+  /// Asynchronous atomic writes, which become durable in call order. Each returns a sequence number
+  /// (from 1 at each start) that on_written() receives.
   virtual std::uint64_t write(std::string_view name, std::string_view value) = 0;
   virtual std::uint64_t remove(std::string_view name) = 0;
 
-  /// Only the node that got a request answers it. Nobody hears a second answer, or one after a
-  /// restart.
+  /// Replies to a request that this node received. A second reply, or one after a restart, is
+  /// ignored.
   virtual void reply(std::uint64_t request, const Result& result) = 0;
-  /// The request will never take effect. The client turns to the node `other`; 0: to any.
+  /// Fails the request: it must never take effect. Redirects the client to `other` (0: any node).
   virtual void not_done(std::uint64_t request, std::uint32_t other) = 0;
 
-  /// Whoever says this name, at any time, must say this value.
+  /// Asserts that all calls with this name, on any node, pass the same value (property
+  /// `agreement`).
   virtual void agree(std::string_view name, std::string_view value) = 0;
   /// Ends the run with the property `assertion`.
   virtual void fail(std::string_view text) = 0;
-  /// A rare state. Hunts steer by these, and faults aim at them.
+  /// Records a coverage point. These guide hunts and trigger targeted faults.
   virtual void reached(std::string_view name) = 0;
-  /// For the story and the stage. It replaces what was shown before.
+  /// Sets the label and fields that stories and HTML reports display for this node.
   virtual void show(std::string_view label, const Fields& fields) = 0;
   /// While a node recovers, it counts as down for Survives::down.
   virtual void recovering(bool is_so) = 0;
@@ -92,7 +94,7 @@ class Host {
 ///   static constexpr bool has_cas = true;
 ///   static constexpr stores::Survives survives{.restarts = false};
 ///   static constexpr std::array states{"conflict"};  // A report says which were never reached.
-///   static std::string describe(std::string_view name, std::string_view bytes);  // for pages
+///   static std::string describe(std::string_view name, std::string_view bytes);  // for reports
 template <class Node>
 concept StoreNode = requires(Node& node, stores::Host& host, const stores::Start& start,
                              const stores::Request& request, std::uint32_t from,
@@ -103,7 +105,7 @@ concept StoreNode = requires(Node& node, stores::Host& host, const stores::Start
   node.on_request(host, request);
 };
 
-// ---- The same without templates, as snowflk's library sees it ---------------------------------
+// ---- Type-erased interface used by the library ----
 
 class AnyStoreNode {
  public:
@@ -116,7 +118,7 @@ class AnyStoreNode {
   virtual void on_request(stores::Host& host, const stores::Request& request) = 0;
   virtual void on_timer(stores::Host& host, std::string_view name) = 0;
   virtual void on_written(stores::Host& host, std::uint64_t number) = 0;
-  /// As those of AnyServer.
+  /// See AnyServer::printed() and AnyServer::is_lost().
   [[nodiscard]] virtual std::string_view printed() const { return {}; }
   [[nodiscard]] virtual bool is_lost() const { return false; }
 };
@@ -185,7 +187,7 @@ const AnyProtocol& protocol_of() {
   return kProtocol;
 }
 
-/// The simulator's commands, for your store. Returns the exit code.
+/// Runs the simulator's command line on your store. Returns the exit code.
 template <detail::MeantAsStore Node>
 int main(int argc, char** argv) {
   return run_program(protocol_of<Node>(), argc, argv);

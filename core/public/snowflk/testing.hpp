@@ -13,8 +13,8 @@
 // program links Catch2 or GoogleTest and none of its files has that order, each world that neither
 // crashed nor hung runs again in the calling process, so that no failure is lost.
 //
-// A child process has only the thread that started it. So call them while no snowflk::Node runs,
-// and while no other thread holds a lock that your type needs.
+// These functions fork(), so call them only while no snowflk::Node is running and no other thread
+// holds a lock that your type needs.
 #pragma once
 
 #include <chrono>
@@ -47,17 +47,17 @@ struct SimOptions {
     std::uint64_t first = 1;
     std::uint64_t last = 100;  // included
   };
-  /// simulate() runs a world for each, and ends at the first that fails.
+  /// simulate() runs one world per seed and stops at the first failure.
   Seeds seeds = {};
-  /// The text of the scenario that it runs with them. Empty: the random worlds of `sim swarm`.
+  /// The scenario JSON to run with each seed. If empty, the random worlds of `sim swarm`.
   std::string scenario = {};
-  /// The directory for the scenario and the page of a failure. Empty: they are not written.
+  /// Where to save a failure's scenario and HTML report. If empty, nothing is saved.
   std::string failures = {};
   /// How many worlds run at the same time.
   unsigned jobs = 1;
-  /// How many runs the search for a smaller failure may take. 0: it is not shrunk.
+  /// The maximum number of runs spent on shrinking a failure; 0 disables shrinking.
   std::uint64_t shrink_runs = 20'000;
-  /// One call of your code counts as endless after so much processor time, at most 10 seconds.
+  /// The CPU time after which one call into your code counts as a hang; at most 10 seconds.
   std::chrono::milliseconds endless_after{2000};
   /// The longest timeout of your Raft or store, to which random worlds are scaled. 0: measured.
   std::chrono::milliseconds time_scale{0};
@@ -73,30 +73,30 @@ struct SimResult {
     std::uint64_t without_error = 0;
   };
 
-  /// "pass"; or "safety", "liveness", "linearizability", "nondeterminism", or "assertion" (also for
-  /// a crash). Nothing was judged after "mistake" (in the options, the type or the scenario) and
-  /// "environment" (no process could be started). "inconclusive": the runs tested nothing.
+  /// "pass", or the kind of failure: "safety", "liveness", "linearizability", "nondeterminism" or
+  /// "assertion" (includes crashes). "mistake" (invalid options, type or scenario), "environment"
+  /// (no process could be started) and "inconclusive" mean that nothing was tested.
   std::string verdict;
-  std::string property;      // what does not hold: "invariant"
-  std::string sentence;      // how it was broken
+  std::string property;      // the violated property, such as "invariant"
+  std::string sentence;      // the failure message
   std::uint64_t seed = 0;    // of the world that failed
   std::uint64_t worlds = 0;  // how many have passed
   std::vector<Command> commands;
 
-  // Of a failure:
-  std::string scenario;       // the text of the smallest scenario that fails alike, for replay()
-  std::string page;           // the text of an HTML file that plays it
+  // Set only on failure:
+  std::string scenario;       // the shrunk scenario JSON, for replay()
+  std::string page;           // the HTML report
   std::string scenario_file;  // where they were written; see SimOptions::failures
   std::string page_file;
-  std::string remark;  // why it is not shrunk, or why its page or a file is missing
+  std::string remark;  // why shrinking was skipped, or why the report or a file is missing
 
   std::string evidence;  // of a pass: the operations that were answered and the faults injected
-  std::vector<std::string> warnings;  // about thin evidence; also printed to standard error
+  std::vector<std::string> warnings;  // about weak test coverage; also printed to standard error
 
   /// Whether it passed.
   explicit operator bool() const { return verdict == "pass"; }
 };
-/// The verdict and the sentence, and the scenario or where it was written.
+/// Prints the verdict, the message, and the scenario or its path.
 std::ostream& operator<<(std::ostream& out, const SimResult& result);
 
 /// One simulated cluster with its faults and its seed.
@@ -110,8 +110,8 @@ std::ostream& operator<<(std::ostream& out, const SimWorld& world);
 SimWorld choose_world(std::uint64_t seed,
                       const std::function<std::uint64_t(std::uint64_t, std::uint64_t)>& choose);
 
-/// Like choose_world(), whose nodes run 0.1 or 0.2, but on the current release with snapshots and
-/// repair.
+/// Like choose_world(), but the nodes run the current release with snapshots and repair, instead of
+/// release 0.1 or 0.2.
 SimWorld choose_current_world(
     std::uint64_t seed, const std::function<std::uint64_t(std::uint64_t, std::uint64_t)>& choose);
 
@@ -128,9 +128,9 @@ struct RunView {
     Log& operator=(const Log&) = delete;
     virtual ~Log() = default;
     [[nodiscard]] virtual std::uint64_t last_index() const = 0;
-    /// Also of an entry that a snapshot has replaced. 0: the log has no such index.
+    /// The entry's term, even if it was compacted; 0 if the log has no such index.
     [[nodiscard]] virtual std::uint64_t term_at(std::uint64_t index) const = 0;
-    /// "add 5" or "no-op", for people: long words are cut. Empty: the log has no such entry now.
+    /// Display text such as "add 5", with long arguments truncated. Empty if the entry is absent.
     [[nodiscard]] virtual std::string text_at(std::uint64_t index) const = 0;
   };
 
@@ -144,7 +144,7 @@ struct RunView {
     std::uint64_t applied_index = 0;
     std::uint64_t state_digest = 0;       // equal on nodes that have applied the same entries
     const Log* log = nullptr;             // never null
-    const AnyMachine* machine = nullptr;  // of a user's type
+    const AnyMachine* machine = nullptr;  // the user-defined state machine, if any
 
     [[nodiscard]] bool leads() const { return role == Role::leader; }
     /// Its state at `applied_index`. Null if it is down, or replicates no struct of this type.
@@ -192,8 +192,8 @@ constexpr bool comes_before() {
 }
 }  // namespace detail
 
-/// The same for an upgrade from `Older`, to which `previous` must lead from `Newer`. In most worlds
-/// the nodes begin with an older program, as they do for simulate<Newer>().
+/// Simulates an upgrade from `Older`, which must be in the `previous` chain of `Newer`. In most
+/// worlds the nodes start on an older version, as they do for simulate<Newer>().
 template <class Older, class Newer>
 [[nodiscard]] SimResult simulate(const SimOptions& options = {}) {
   static_assert(detail::comes_before<Older, Newer>(),
@@ -202,22 +202,22 @@ template <class Older, class Newer>
   return simulate<Newer>(options);
 }
 
-/// The same for the one run of a scenario file or a trace. The file has the seed.
+/// Replays a scenario or trace file with its own seed and all checks.
 template <class State>
 [[nodiscard]] SimResult replay(const std::string& file, const SimOptions& options = {}) {
   return replay(type_of<State>(), file, options);
 }
 
-/// Runs a world through its faults and two calm seconds. Only `property` judges it, so that no
-/// other check ends the run before. A failure is not shrunk: the generator of the world does that.
+/// Runs a world through its faults and two fault-free seconds, checking only `property`. Shrinking
+/// a failure is left to the world's generator.
 template <class State>
 [[nodiscard]] SimResult watch(const SimWorld& world, const SimProperty& property,
                               const SimOptions& options = {}) {
   return watch(&type_of<State>(), world, property, options);
 }
 
-// The same three for a Raft of yours (protocol.hpp). watch() leaves out a world's faults of files.
-// The first two also take a store of yours (store_node.hpp).
+// Overloads for your own Raft (protocol.hpp); watch() omits file faults. simulate() and replay()
+// also accept your own store (store_node.hpp).
 SimResult simulate(const AnyProtocol& raft, const SimOptions& options);
 SimResult replay(const AnyProtocol& raft, const std::string& file, const SimOptions& options);
 SimResult watch(const AnyProtocol& raft, const SimWorld& world, const SimProperty& property,

@@ -56,9 +56,9 @@ Phases phases_of(const World& world, NodeId id) {
 /// - A node that reads or repairs its directory has no Raft and sends no datagram.
 /// - Only a follower is rolled back, and only while all nodes follow one leader.
 /// - A divergence is planted only in a node that has a Raft and does not merge.
-/// - A coup waits for a write that is not committed, and a failed write is work of the disk. So
-///   neither comes at rest.
-/// - Votes are lost so rarely that only elections are asked for.
+/// - A forced leader change needs an uncommitted entry and a write error needs a write, so neither
+///   hits an idle node.
+/// - Lost votes are so rare that they are expected only during elections.
 bool can_meet(std::string_view fault, LedgerPhase phase) {
   const bool of_links = fault == "loss" || fault == "duplicate" || fault == "flip" ||
                         fault == "queue" || fault == "straggler" || fault == "late_answer" ||
@@ -76,7 +76,7 @@ bool can_meet(std::string_view fault, LedgerPhase phase) {
   return !of_writes || phase != LedgerPhase::rest;
 }
 
-/// Only swarms beyond the bounds draw garbage, and none draws syncs that lie.
+/// Ordinary swarms never inject these two, which are outside the fault model.
 bool is_drawn(std::string_view fault) { return fault != "garbage" && fault != "lying_sync"; }
 
 template <class Visit>
@@ -103,7 +103,7 @@ void LedgerCounts::add(const LedgerCounts& other) {
   }
 }
 
-// A fault counts for the phases before it, because a crashed node has none.
+// A fault is attributed to the phases just before it, because a crashed node has no phase.
 void Ledger::event(const World& world, const StepRecord& record) {
   note_reads(world, record);
   FiredFaults came{};

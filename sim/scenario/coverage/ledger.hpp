@@ -1,9 +1,6 @@
-// A campaign's ledger. It counts how often each class of faults hit each phase of the protocol, and
-// notes whether the conditions of the core's marks were true and false
-// (sim/scenario/coverage/marks.hpp). A pair that never came, or a condition that was never true or
-// never false, shows what a campaign has not tested.
-//
-// It only watches: runs are the same without it.
+// Fault coverage (`--ledger`): counts how often each fault class hit each protocol phase, and which
+// outcomes each coverage point had. Cases that never occurred show what a campaign has not tested.
+// Collecting coverage does not affect the run.
 #pragma once
 
 #include <array>
@@ -18,8 +15,8 @@
 
 namespace snowflk::sim::scenario {
 
-/// What a node does when a fault hits it. If a fault hits no single node: what any node does.
-/// Several phases can hold at once.
+/// What a node is doing when a fault hits it. Several phases can apply at once. A cluster-wide
+/// fault counts for the phases of all nodes.
 enum class LedgerPhase : u8 {
   election,     // it stands for election, or there is no leader
   replication,  // it leads, and has entries that are not committed
@@ -29,18 +26,17 @@ enum class LedgerPhase : u8 {
   rotation,     // its disk makes or removes files
   recovery,     // it reads its directory
   reads,        // a client waits for a read
-  snapshot,     // it takes one
+  snapshot,     // it is taking a snapshot
   merge,        // it merges files
   install,      // it sends, receives or installs a snapshot
   repair,       // it repairs damage
-  rest,         // none of these
+  rest,         // idle
 };
 inline constexpr std::size_t kLedgerPhases = static_cast<std::size_t>(LedgerPhase::rest) + 1;
 SNOWFLK_NAMES(LedgerPhase, election, replication, commit, apply, durability, rotation, recovery,
               reads, snapshot, merge, install, repair, rest);
 
-/// How often each class of faults (in the order of FiredFaults) hit each phase, and whether the
-/// condition of each mark was seen true and false.
+/// Hit counts by fault class (in FiredFaults order) and phase, and coverage point outcomes.
 struct LedgerCounts {
   std::array<std::array<u64, kLedgerPhases>, kFiredCount> pairs{};
   MarkWays marks = MarkWays(all_marks().size());
@@ -64,13 +60,13 @@ class Ledger final : public Watcher {
   std::vector<bool> reading_;                       // by client
 };
 
-/// What never happened: pairs such as "wipe x reads", if a swarm can draw the class and it can hit
-/// the phase; and marks whose condition was never true, or never false.
+/// The coverage gaps: reachable fault and phase pairs that never occurred ("wipe x reads"), and
+/// coverage points that were never true or never false.
 std::vector<std::string> never_hit(const LedgerCounts& counts);
 /// How many pairs never_hit() looks at.
 std::size_t expected_pairs();
-/// The "ways" of a ledger are all lines that never_hit() can return. ledger_row() says how often
-/// each case happened, in the same order. Each outcome of a mark counts at most once.
+/// `ledger_ways` lists every case that never_hit() can return, and `ledger_row` their hit counts in
+/// the same order. A coverage point outcome counts at most once.
 std::vector<std::string> ledger_ways();
 std::vector<u64> ledger_row(const LedgerCounts& counts);
 /// {"seeds":..,"pairs":{"loss":{"election":..}},"marks":..,"never":["..."]}, and a newline.

@@ -7,7 +7,7 @@
 
 #include "core/base/assert.hpp"
 
-// The linker defines these symbols at the start and the end of the section of marks.
+// The linker defines these symbols around the section that holds the coverage points.
 extern "C" {
 // NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming)
 extern const snowflk::Mark __start_snowflk_marks[];
@@ -18,8 +18,7 @@ extern const snowflk::Mark __stop_snowflk_marks[];
 namespace snowflk::sim::scenario {
 namespace {
 
-// The ways of the current run; null: they are not noted. There is one run at a time, because the
-// simulator has one thread.
+// Where outcomes are recorded, or null. A global suffices: the simulator is single-threaded.
 // NOLINTNEXTLINE(cppcoreguidelines-avoid-non-const-global-variables)
 MarkWays* noted = nullptr;
 

@@ -1,5 +1,4 @@
-// This file measures condition coverage. It records which marks of the core (SNOWFLK_MAYBE) a run
-// reached, and the ways that each went. A way is an outcome of the condition: true or false.
+// Condition coverage: records which outcomes each coverage point (SNOWFLK_MAYBE) had in a run.
 #pragma once
 
 #include <array>
@@ -12,19 +11,19 @@
 
 namespace snowflk::sim::scenario {
 
-/// Returns all marks of this program. A mark's index in this span identifies it.
+/// All coverage points in this binary. The index in this span identifies each.
 std::span<const Mark> all_marks();
 
-/// These bits record that a mark's condition was false, or true, at least once.
+/// Set once a coverage point's condition has been false, or true.
 inline constexpr u8 kWentFalse = 1;
 inline constexpr u8 kWentTrue = 2;
-/// Reports list the two ways in this order.
+/// The order of the outcomes in reports.
 inline constexpr std::array kWaysOfMark{kWentTrue, kWentFalse};
 
-/// The ways that each mark went, in the order of all_marks().
+/// The outcome bits of each coverage point, in the order of `all_marks`.
 using MarkWays = std::vector<u8>;
 
-/// Notes all marks that are reached while this object lives. Only one may live at a time.
+/// Records coverage points during its lifetime. At most one instance may exist.
 class MarkNotes {
  public:
   MarkNotes();
@@ -37,7 +36,7 @@ class MarkNotes {
   MarkWays ways_;
 };
 
-/// Returns a line for each way that a mark never went, such as
+/// Returns a line for each outcome that was never observed, such as
 /// "core/raft/raft.cpp:80 never holds: now >= heartbeat_deadline_".
 std::vector<std::string> ways_never_gone(const MarkWays& ways);
 

@@ -77,7 +77,7 @@ Form options_form(const NodeTimes& defaults) {
   return form;
 }
 
-/// The shape of an option group. A key also names its default in form 1, if that differs.
+/// The schema of an option group. Each key also lists its format version 1 default, if different.
 /// REQUIRES: all calls for one group pass the same defaults.
 template <class Options>
 ValueShape options_shape(const Options& defaults = {}, const Options& in_form_1 = {}) {
@@ -134,7 +134,7 @@ const Form& fork_form() {
   static const Form kForm{
       .name = "a fork",
       .keys = {{"event", kNumber, "The fork comes after this many events", true},
-               {"seed", kNumber, "The seed with which random draws start anew", true},
+               {"seed", kNumber, "The new random seed", true},
                {"fault_at", integer_shape(1, 9),
                 "A random fault is then aimed at this node, if the world has it"}}};
   return kForm;
@@ -157,12 +157,13 @@ std::vector<Key> with_scope_keys(std::vector<Key> keys) {
   const std::vector<Key> scope{
       {"program", kText, "The command of the nodes that this file tests. Only --node starts it"},
       {"nodes_min", integer_shape(1, 9),
-       "A swarm of protocol nodes draws no smaller cluster, and shrinking makes none"},
-      {"nodes_max", integer_shape(1, 9), "A swarm of protocol nodes draws no larger cluster"},
+       "The smallest cluster that a swarm or shrinking may produce in protocol mode"},
+      {"nodes_max", integer_shape(1, 9),
+       "The largest cluster that a swarm generates in protocol mode"},
       {"stage", word_shape(kStageWords),
        "How much a user's Raft must be able to do; everything if left out"},
       {"waive", ValueShape{.kind = Kind::list, .element = &kText},
-       "These properties fail no run of a user's Raft"},
+       "Ignore violations of these properties in a user's Raft"},
       {"time_scale", kDuration,
        "The longest timeout of a user's nodes. The durations that a swarm draws and the waits of "
        "liveness checks are scaled to it; durations in this file are not. 150ms if left out"},
@@ -190,7 +191,8 @@ const Form& scenario_form() {
       .keys = with_scope_keys({
           {"$schema", kText, "The path of docs/scenario.schema.json, for editors"},
           {"form", integer_shape(1, i64{kNewestForm}),
-           "Which defaults the nodes have. Write 2 for those of a server of snowflk 0.2. In form "
+           "The format version, which selects the node defaults. Write 2 for those of a server of "
+           "snowflk 0.2. In form "
            "1, the nodes run snowflk 0.1 without snapshots or repair; 1 if left out"},
           {"story", kText, "What happens, in a sentence or two", true},
           {"nodes", integer_shape(1, 9), "The number of nodes; 3 if left out"},
@@ -204,16 +206,16 @@ const Form& scenario_form() {
            "out"},
           {"generator", integer_shape(1, i64{kGeneratorVersion}),
            "The version of the generator that draws a swarm; the newest if left out"},
-          {"by_hand", kByHand, "What happens only when the script says so"},
+          {"by_hand", kByHand, "The event kinds that the script schedules manually"},
           {"recorded", kBoolean,
-           "The script is a recorded schedule. After each step, all that is not by hand happens "
+           "The script is a recorded schedule. After each step, automatically scheduled events run "
            "at once. A step that finds nothing to act on is skipped"},
           {"rest_after_steps", kBoolean,
-           "After each step, all that is not by hand happens at once: delays and disks take no "
+           "After each step, automatically scheduled events run at once: delays and disks take no "
            "time unless this file gives them some"},
           {"under_way", kBoolean,
-           "The first disk operation that waits for \"finish\" is under way: a crash may leave a "
-           "part of it"},
+           "The first disk operation that waits for \"finish\" is in flight: a crash may partly "
+           "apply it"},
           {"duration", kDuration,
            "How long faults and clients last, or longer if the script takes longer. If left out: "
            "as long as the script; 10 s without a script"},
@@ -226,9 +228,9 @@ const Form& scenario_form() {
           {"clock", options_shape(clock_defaults(kNewestForm), clock_defaults(1)),
            "How wrong the nodes' clocks are"},
           {"faults", options_shape<FaultOptions>(),
-           "Faults that come by themselves: mean intervals, where 0s means never"},
+           "Random faults: mean intervals, where 0s means never"},
           {"workload", options_shape<WorkloadOptions>(),
-           "What clients do by themselves; there are no clients if left out"},
+           "The random client workload; there are no clients if left out"},
           {"node", options_shape(node_defaults(kNewestForm), node_defaults(1)),
            "The options of the nodes"},
           {"start", ValueShape{.kind = Kind::by_node, .element = &kStartShape},
@@ -241,12 +243,13 @@ const Form& scenario_form() {
            "A node crashes there. Then the script ends, and the cluster must converge. Written by "
            "sim explore"},
           {"forks", ValueShape{.kind = Kind::list, .element = &kForkShape},
-           "Where random draws start anew, in the order of events. Written by sim explore"},
+           "Where the run is reseeded, in the order of events. Written by sim explore"},
           {"priorities", form_shape(priorities_form()),
            "Events are ordered by random priorities, not by their times. Written by sim explore"},
-          {"expect", form_shape(expectation_form()), "All of this holds in the end"},
+          {"expect", form_shape(expectation_form()), "Expectations checked at the end of the run"},
           {"verdict", word_shape(kVerdictWords),
-           "How every run must end; pass if left out. Any other verdict makes the file a control: "
+           "How every run must end; pass if left out. Any other verdict makes the file a negative "
+           "test: "
            "a run that ends otherwise fails"},
           {"property", kText, "The property that every run must break, if the verdict is not pass"},
       })};

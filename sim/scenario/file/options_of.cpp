@@ -112,7 +112,7 @@ bool has_any(const Value& file, std::initializer_list<std::string_view> keys) {
   return std::ranges::any_of(keys, [&](std::string_view key) { return file.find(key) != nullptr; });
 }
 
-/// A file that sets the nodes, or names some, expects them to be the members.
+/// A file that sets the node count or refers to nodes expects all of them to be members.
 void fit_members(const Scenario& scenario, WorldOptions& options) {
   const Value& file = scenario.file;
   const bool is_fixed = file.find("nodes") != nullptr || names_nodes(scenario) ||
@@ -122,14 +122,15 @@ void fit_members(const Scenario& scenario, WorldOptions& options) {
   if (!said(file, "faults", "change_every")) options.faults.change_every = Duration{0};
 }
 
-/// Changes what the seed drew where it does not fit what the file says.
+/// Adjusts generated options that conflict with those set in the file.
 void fit_draw(const Scenario& scenario, WorldOptions& options) {
   // With the file's own faults, a rollback may go unnoticed.
   const bool disturbs = has_any(scenario.file, {"network", "disk", "faults", "script"});
   if (disturbs && !said(scenario.file, "faults", "roll_back_every")) {
     options.faults.roll_back_every = Duration{0};
   }
-  // Only a majority of right states ends a dispute, and the nodes that are left out may be those.
+  // Resolving a divergence needs a majority of correct replicas, which permanent faults may
+  // prevent.
   if (options.faults.left_out_max != 0 && !said(scenario.file, "faults", "diverge_every")) {
     options.faults.diverge_every = Duration{0};
   }
@@ -195,7 +196,7 @@ WorldOptions options_of(const Scenario& scenario, WorldOptions base) {
   base.type = scenario.type;
 
   base.start = scenario.start;
-  if (!scenario.start.empty()) {  // Its directories are those of a running cluster of one release.
+  if (!scenario.start.empty()) {  // Initial logs describe a formed cluster on one release.
     base.node.introductions = false;
     base.versions.clear();
   }

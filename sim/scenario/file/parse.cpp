@@ -27,7 +27,7 @@ constexpr u64 kHashKey = 0x7363656e6172696fULL;
 /// they are checked later.
 std::optional<ParseError> check_head(const Value& file, Names& names) {
   if (file.kind != ValueKind::object) return check(file, scenario_form(), "$", names);
-  // A later form may have keys that this build does not know, so the form is checked first.
+  // Check the format version first: a newer one may have keys that this build does not know.
   if (const Value* form = file.find("form"); form != nullptr && form->integer > kNewestForm) {
     return error_at_key(file, "form",
                         fmt::format("form {} needs a newer snowflk: this one reads forms 1 to {}",
@@ -140,8 +140,8 @@ std::optional<ParseError> add_expect(const Value& file, const Names& names, Scen
   return std::nullopt;
 }
 
-// `why` is what invalid() says of all options. To find the line that it is about, each starting log
-// and each group of options is checked alone.
+// Finds the line that caused the validation error `why`, by validating each initial log and each
+// option group on its own.
 ParseError wrong_together(const Scenario& scenario, const WorldOptions& options, std::string why) {
   WorldOptions newer = options;
   newer.node.minor = node_defaults(kNewestForm).minor;

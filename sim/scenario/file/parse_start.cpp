@@ -31,7 +31,7 @@ StartingLog starting_log(const Value& state) {
   return log;
 }
 
-/// Returns why it cannot; empty: it has.
+/// Makes entry 1 a configuration with these learners. Returns an error message, or "".
 std::string_view add_learners(const Value& learners, u64 founders, StartingLog& log) {
   if (log.entry_terms.empty()) return "entry 1 names the learners, so \"log\" needs an entry";
   if (log.members.contains(1)) return "\"members\" has another configuration for entry 1";
@@ -89,7 +89,7 @@ std::optional<ParseError> loses_committed_entry(const Scenario& scenario, u32 fo
     const StartingLog& log = scenario.start[at];
     const u64 index = log.commit_index.value;
     if (index == 0) continue;
-    // A node whose log names no members takes the founders for the voters.
+    // A node without a configuration entry treats the initial members as the voters.
     const auto lacks = [&](const StartingLog& other) {
       return other.members.empty() && (other.entry_terms.size() < index ||
                                        other.entry_terms[index - 1] != log.entry_terms[index - 1]);

@@ -7,11 +7,11 @@
 
 namespace snowflk::sim::scenario {
 
-/// REQUIRES: `file` has the form of a scenario, and scenario.nodes is set.
+/// REQUIRES: `file` matches the scenario schema, and scenario.nodes is set.
 std::optional<ParseError> add_start(const Value& file, Scenario& scenario);
 
-/// Refuses a start from which nodes that lack a committed entry could elect a leader. Form 1 allows
-/// it, and so does a script that decides who stands for election.
+/// Rejects an initial state in which nodes that lack a committed entry could elect a leader. Format
+/// version 1 and scripts with manually scheduled timers are exempt.
 std::optional<ParseError> loses_committed_entry(const Scenario& scenario, u32 founders);
 
 }  // namespace snowflk::sim::scenario

@@ -1,4 +1,4 @@
-// Parses a step: finds its verb, and checks which keys are beside it.
+// Parses a step: finds its verb and validates the verb's arguments.
 #include "sim/scenario/file/parse_step.hpp"
 
 #include <algorithm>
@@ -47,7 +47,7 @@ void read_values(const Value& value, std::span<const StepKey> keys, Step& step) 
   }
 }
 
-/// Checks what the form of a step cannot.
+/// Checks the constraints that the step schema cannot express.
 std::optional<ParseError> wrong_use(const StepText& text) {
   const std::string as = text_member(text.value, "as");
   if (parse_node_number(as) || as == kAllNodes || as == kAnyNode) {

@@ -100,7 +100,7 @@ std::string script_text(const std::vector<std::string>& steps) {
   return steps.empty() ? "[]" : fmt::format("[\n    {}\n  ]", fmt::join(steps, ",\n    "));
 }
 
-/// Writes a member of a file again.
+/// Serializes a parsed top-level member.
 std::string member_text_of(std::string_view key, const Value& value) {
   if (key != "script") return json_of(value);
   std::vector<std::string> steps;
@@ -112,10 +112,10 @@ std::string member_text_of(std::string_view key, const Value& value) {
 }  // namespace
 
 std::string write_world(const Scenario& scenario, const WorldOptions& options) {
-  // Only a swarm can go beyond the bounds. Any other file needs no generator.
+  // Only a swarm can exceed the fault model. Other files need no generator.
   const bool draws = options.safety_only;
   WorldOptions base = draws ? drawn_options(scenario, options.seed) : quiet_options(scenario);
-  // A file that sets "nodes" keeps the drawn changes of the members only if it names the founders.
+  // A file that sets "nodes" keeps generated membership changes only if it also sets "founders".
   base.node.founders = 0;
   if (options.node.founders == 0) base.faults.change_every = Duration{0};
   std::vector<std::string> keys;

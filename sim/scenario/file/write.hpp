@@ -8,17 +8,15 @@
 
 namespace snowflk::sim::scenario {
 
-/// The text of `scenario` in form 1, with the `options` that differ from that form's. What a
-/// step has only in memory (not_before, frame) is left out: see search::as_written().
-/// REQUIRES: no step has claims, and `scenario.expect` is empty. `expect` is the text of the object
-/// that the file has as "expect".
+/// Serializes `scenario` in format version 1, with the non-default `options`. In-memory step fields
+/// (`not_before`, `frame`) are omitted. `expect` is the JSON for the key "expect".
+/// REQUIRES: neither the scenario nor its steps hold expectations.
 std::string write(const Scenario& scenario, const WorldOptions& options, std::string_view expect);
 
-/// The file that `scenario` was read from, with its present story, and with `options` in place of
-/// those that it set or drew.
+/// Rewrites the source file of `scenario` with its current description and explicit `options`.
 std::string write_world(const Scenario& scenario, const WorldOptions& options);
 
-/// One step as it stands in such a file. REQUIRES: it has no claims, or is written without them.
+/// Serializes one step, without its expectations.
 std::string write_step(Step step);
 
 }  // namespace snowflk::sim::scenario

@@ -45,7 +45,7 @@ std::vector<u64> terms_of(const raft::Log& log) {
   return terms;
 }
 
-/// The node that a claim expects in `other`; nobody for 0.
+/// Resolves the expectation's `other` node; 0 means no node.
 NodeId other_of(const Claim& claim, const Bindings& bindings) {
   const bool nobody = claim.other.number == 0 && claim.other.name.empty();
   return nobody ? NodeId{} : bindings.node(claim.other);
@@ -53,7 +53,7 @@ NodeId other_of(const Claim& claim, const Bindings& bindings) {
 
 bool names_a_node(const Claim& claim) { return claim.node.number != 0 || !claim.node.name.empty(); }
 
-/// Claims about the Raft state of one node.
+/// Checks an expectation about one node's Raft state.
 Mistake broken_of_raft(const Claim& claim, const RaftView& raft, const std::string& who,
                        const Bindings& bindings) {
   if (claim.subject == Subject::log) {
@@ -106,7 +106,7 @@ Mistake broken_field(const Claim& claim, const SimNode& node, const std::string&
   return fmt::format("the state of {} has no field {}", who, claim.word);
 }
 
-/// Of a key, or of a field.
+/// Checks the expected value of a key or of a state field.
 Mistake broken_value(const Claim& claim, const World& world, NodeId node,
                      const Bindings& bindings) {
   if (claim.subject == Subject::state || claim.subject == Subject::state_at) {

@@ -1,4 +1,4 @@
-// Whether a claim of a scenario holds in a world, and if not, a sentence that says why.
+// Evaluates a scenario's expectations against the simulated cluster.
 #pragma once
 
 #include <map>

@@ -42,12 +42,12 @@ bool converge(RunState& run) {
     run.checks->checked().skip("convergence", SkipReason::beyond_bounds);
   }
   if (!leave_out_drawn(run) || !run.world.system().prepare_healing(run)) return false;
-  run.say("faults stop: links are joined, and nodes that are down start");
+  run.say("faults stop: partitions heal, and nodes that are down start");
   run.history_at_healing = run.world.history().events();
   release_holds(run);
   run.change().heal();
   run.change().limit_operations(kOperationsAfterHealing * run.world.options().workload.clients);
-  // Each client must be able to end in time, however long it thought before.
+  // Cap the think time, so that every client can finish before the deadline.
   run.change().hurry_clients(run.world.options().converge_within / (8 * kOperationsAfterHealing));
   const VirtualTime limit = run.world.now() + run.world.options().converge_within;
   if (!run.settle()) return false;  // nodes that read wrong data from their disks start again

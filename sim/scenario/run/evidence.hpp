@@ -24,7 +24,7 @@ struct OperationCounts {
   friend bool operator==(const OperationCounts&, const OperationCounts&) = default;
 };
 
-/// Of one run, or the sum of many.
+/// What one run exercised, or the sum over many runs.
 struct Evidence {
   u64 runs = 0;
   u64 random_runs = 0;         // drawn by the generator, without a script

@@ -92,7 +92,7 @@ std::optional<std::string> other_reply(const Value& expected, std::string_view r
     // A number in place of a list is its length.
     if (plain_text(expected) == fmt::format("{}", found.items.size())) return std::nullopt;
   }
-  // The whole reply says nil by itself, and not by the word "null".
+  // At the top level, null matches only a nil reply, not the string "null".
   const bool has_words = of_type && expected.kind != ValueKind::null;
   if (has_words ? is_answer_of(expected, found) : is_equal(expected, found)) return std::nullopt;
   return print(found);

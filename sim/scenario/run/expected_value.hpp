@@ -12,14 +12,14 @@
 
 namespace snowflk::sim::scenario {
 
-/// Nothing if the reply is as expected; else the reply as a scenario would write it. `resp` is
-/// RESP2, as in the history. `of_type`: a user's type has answered, so its texts may be JSON.
+/// Returns nullopt if the RESP2 reply `resp` matches, or else the reply in scenario syntax.
+/// `of_type` is true for a user-defined state machine, whose strings may hold JSON.
 std::optional<std::string> other_reply(const Value& expected, std::string_view resp, bool of_type);
 
-/// Whether the word of a field (snowflk/text.hpp) is as expected.
+/// Whether a field's text encoding (snowflk/text.hpp) matches `expected`.
 bool is_word_of(const Value& expected, std::string_view word);
 
-/// For a sentence: "\"5\"", "nil", "[1, 2]".
+/// Formats a value for an error message: "\"5\"", "nil", "[1, 2]".
 std::string print(const Value& value);
 
 }  // namespace snowflk::sim::scenario

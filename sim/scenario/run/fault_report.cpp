@@ -41,8 +41,8 @@ void add(const Options& options, std::vector<DrawnFault>& faults) {
   with_fields<Options>([&](const auto&... field) { (look_at(field), ...); });
 }
 
-/// These events have more than one cause: a relapse crashes processes too, a coup splits the
-/// cluster, a script upgrades a node. So the events are counted, not the faults of the class.
+/// These faults are counted by event, because other classes and scripts cause them too. For
+/// example, a forced leader change partitions the cluster.
 constexpr bool is_counted_by_events(FaultClass kind) {
   using enum FaultClass;
   return kind == process_crash || kind == machine_crash || kind == partition || kind == rot ||

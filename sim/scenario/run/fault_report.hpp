@@ -1,4 +1,4 @@
-// Which faults a run may meet, how strong they are, and how often each came.
+// Reports which faults a run enables, at what rates, and how often each occurred.
 #pragma once
 
 #include <algorithm>
@@ -13,7 +13,7 @@
 
 namespace snowflk::sim::scenario {
 
-/// What is counted besides the classes of faults: what links and disks do, and the healing.
+/// Counted faults that are not a FaultClass: network, disk and permanent faults.
 inline constexpr std::array<std::string_view, 17> kOtherFaults{
     "loss",        "duplicate",  "flip",       "queue",       "straggler",  "late_answer",
     "write_error", "sync_error", "read_error", "short_write", "short_read", "writeback",
@@ -30,18 +30,17 @@ constexpr std::string_view fired_name(std::size_t place) {
   return name_of(static_cast<FaultClass>(place - kOtherFaults.size()));
 }
 
-/// How often each kind of fault came, whatever brought it about. A crash by a script counts, and so
-/// does each crash of a relapse or a power cut. The index is a fired_place().
+/// Occurrences of each kind of fault, whether random or scripted. Indexed by `fired_place`.
 using FiredFaults = std::array<u64, kFiredCount>;
 
-/// Counts the event, if it is a fault that more than one class brings about.
+/// Counts the event if it is a fault with several possible causes, such as a crash.
 void count_fault(const Happening& what, FiredFaults& fired);
 /// Adds what links, disks and classes of faults have counted so far. Call it only once for the same
 /// `fired`.
 void add_counters(const World& world, FiredFaults& fired);
 
-/// Whether an option brings faults: a share, an interval or a bound does. The duration of a fault
-/// does not, nor does rot_nodes_max, which bounds several classes.
+/// Whether an option enables faults: true for probabilities, intervals and limits, but not for
+/// fault durations or for rot_nodes_max, which several classes share.
 template <class Member>
 constexpr bool brings_faults(std::string_view field) {
   if constexpr (std::is_same_v<Member, Duration>) return field.ends_with("_every_ns");
@@ -67,7 +66,7 @@ std::vector<DrawnFault> drawn_faults(const WorldOptions& options);
 std::string phrase_drawn(const WorldOptions& options);
 /// Adds the counts of one run to those of others.
 void add_fired(const FiredFaults& run, FiredFaults& sum);
-/// "loss=120 process_crash=3": only what came.
+/// Formats the non-zero counts: "loss=120 process_crash=3".
 std::string phrase_fired(const FiredFaults& fired);
 
 }  // namespace snowflk::sim::scenario

@@ -12,13 +12,13 @@
 namespace snowflk::sim::scenario {
 namespace {
 
-/// If the script is shorter than the duration in the file, the chaos goes on until then.
+/// Keeps injecting faults until the scenario's duration has elapsed.
 bool finish_chaos(RunState& run) {
   const VirtualTime end{run.world.options().chaos.value};
   return run.world.now() >= end || run.run_for(Duration{(end - run.world.now()).value});
 }
 
-/// A scenario with a verdict is a control: a run passes only if it ends in that violation.
+/// A scenario with a "verdict" is a negative test: it passes only if that violation occurs.
 void judge_verdict(RunState& run) {
   const Scenario& scenario = *run.scenario;
   if (!scenario.verdict) return;
@@ -40,14 +40,14 @@ void judge_verdict(RunState& run) {
   run.violation.reset();
 }
 
-/// Nobody judges whether the cluster converges, so it runs on for a fixed time.
+/// With checkers disabled, heals the cluster and runs for a fixed time.
 bool calm_down(RunState& run) {
   constexpr Duration kCalm = seconds(2);
   run.change().heal();
   return run.run_for(kCalm);
 }
 
-/// All that follows the script. False: there is a violation.
+/// Runs the phases after the script. Returns false on a violation.
 bool do_rest(RunState& run) {
   if (run.watcher != nullptr && !run.scenario->script.empty()) {
     say_logs(run, run.world.nodes());
@@ -110,7 +110,7 @@ void RunState::take_deviations() {
     const ForkPoint& fork = deviations.forks[forks_done];
     if (manner.copies_to_deviate) world_ = World{world_};
     change().fork(fork.seed);
-    // An aimed fault may be of any class.
+    // A targeted fault can be of any class, so inject one only if all classes are enabled.
     if (world.options().scope.stage == Stage::everything && fork.fault_at != 0 &&
         fork.fault_at <= world.size()) {
       order_aimed_fault(change(), NodeId{fork.fault_at}, {});
@@ -179,7 +179,7 @@ bool RunState::apply_waiver() {
 bool RunState::take_probe_result(Finding finding) {
   violation = std::move(finding);
   if (!violation || watcher == nullptr) return !violation;
-  say("a trial on a copy of this cluster fails; its events are not shown");
+  say("a probe on a copy of this cluster fails; its events are not shown");
   const Checks::FailedCopy& copy = checks->failed_copy();
   watcher->failed_in_trial(violation->sentence.contains(copy.sentence) ? copy.world.get()
                                                                        : nullptr);
@@ -217,9 +217,8 @@ RunResult run(const Scenario& scenario, u64 seed, Watcher* watcher, const RunMan
 
 namespace {
 
-/// Says which of the scenario's deviations was never reached; empty: all were. A run that ended in
-/// a violation need not reach them, even if it had to end so (then judge_verdict() has removed the
-/// violation).
+/// Describes a crash point or fork that was never reached, or returns "". Runs that end in a
+/// violation, expected or not, are exempt.
 std::string missed_deviation(const RunState& run) {
   const Deviations& deviations = run.scenario->deviations;
   const u64 events = run.world.counters().events;
@@ -251,7 +250,7 @@ void finish(RunState& run) {
   static_cast<void>(run.adopt_finding());
   if (const std::string note = run.checks->exceeded_limit(); !note.empty()) {
     run.exceeds_model = true;
-    // The searches of sim explore know no claims.
+    // `sim explore` ignores the declared fault model, so discard violations found outside it.
     if (run.chaos_is_over || run.scenario->deviations.priorities) run.violation.reset();
     run.violation ? static_cast<void>(run.violation->details += note + '\n') : run.say(note);
   }

@@ -1,4 +1,6 @@
-// One run of a scenario: its script, its two phases, its checks, and the verdict.
+// Runs a scenario. In the first phase the script, clients and faults run; in the second, faults
+// stop and the cluster must converge. Safety is checked after every node step. The same scenario
+// and seed always give the same result.
 #pragma once
 
 #include <string>
@@ -17,8 +19,7 @@
 
 namespace snowflk::sim::scenario {
 
-/// Sees a run while it goes on, such as a story or a trace. What is passed is borrowed for the
-/// call.
+/// Observes a run, for example to print a story or a trace. Arguments are valid only for the call.
 class Watcher : public Polymorphic {
  public:
   /// After every event.
@@ -28,7 +29,7 @@ class Watcher : public Polymorphic {
   /// Called before an event if the script or the healing changed the world since the last one.
   /// Between two such calls only the world's own steps changed it.
   virtual void touched(const World&) {}
-  /// The run fails in a trial on a copy of its world. `copy` is that world then; null: it is gone.
+  /// A probe on a copy of the world failed. `copy` is that world, or null if it is unavailable.
   virtual void failed_in_trial(const World* /*copy*/) {}
   /// After the last event.
   virtual void ended(const World&) {}
@@ -39,14 +40,13 @@ class Watcher : public Polymorphic {
 /// The violation's property if a watcher or an explorer ended the run. Such a run has no verdict.
 inline constexpr std::string_view kStopped = "stopped";
 
-/// A run says this once, if a healed cluster of a user's Raft has failed to take a write.
+/// Printed once if a user's Raft fails a write after the faults have stopped.
 inline constexpr std::string_view kWritesAgain =
     "the write has failed, so new clients try it again";
 
 struct RunState;
 
-/// Looks for other ways that a run could go. It is asked before each event, and may copy the run
-/// and continue the copy.
+/// Explores alternative executions. Called before each event; may copy the run and continue it.
 class Explorer : public Polymorphic {
  public:
   /// The next event happens only if it is due by `limit`; with `ordered`, only if a script ordered
@@ -58,7 +58,7 @@ class Explorer : public Polymorphic {
 struct PickedMessage {
   std::size_t step = 0;
   u64 place = 0;    // 1 is the oldest
-  u64 of = 0;       // how many messages fitted the step
+  u64 of = 0;       // how many messages matched the step
   u64 frame = 0;    // frame_hash() of it
   u64 ordinal = 0;  // its number among those of its kind on its link
   SNOWFLK_STATE(step, place, of, frame, ordinal);
@@ -73,25 +73,24 @@ struct RunResult {
   /// Says which crash point or fork of the scenario was never reached, so that the run did not test
   /// it. Empty: all were reached.
   std::string missed;
-  /// The search for an order of the clients' operations reached its bound, so only the committed
-  /// log judged them.
+  /// The linearizability search hit its limit, so the history was checked only against the log.
   bool search_was_cut = false;
   CheckedProperties judged;
   u64 events = 0;
   VirtualTime end;
   Digest digest;
-  std::optional<Digest> state;       // of the world at the end, where it was asked for
+  std::optional<Digest> state;       // digest of the final state, if requested
   FiredFaults faults{};              // how often each happened
   std::vector<AnswerCount> answers;  // for each command of a user's type
-  std::size_t steps_done = 0;        // of the script, with one that failed
-  /// A step has made a fault that a correct cluster need not survive, and that no swarm draws.
+  std::size_t steps_done = 0;        // script steps executed, including a failed one
+  /// The run went outside the fault model, so a correct cluster need not survive it.
   bool exceeds_model = false;
-  // Of a recorded schedule:
+  // Only for recorded schedules:
   std::vector<std::size_t> steps_passed_over;  // skipped: they found nothing to act on
   std::vector<VirtualTime> steps_began;        // when each step began, before its wait
   std::vector<PickedMessage> picked;           // by steps that act on one message, in order
   std::string waived;                          // the first waived property that did not hold
-  StateCounts reached;                         // by a user's store
+  StateCounts reached;                         // coverage points hit by a user's store
   std::vector<UserCall> calls;                 // of a user's Raft, if the state was asked for
   Evidence evidence;
   Isolation isolation = Isolation::none;  // what RunManner::isolates_nodes does to this run
@@ -103,17 +102,17 @@ struct RunResult {
 /// The options of a run: those of the file, and for the others defaults or the seed's draw.
 WorldOptions run_options(const Scenario& scenario, u64 seed);
 
-/// A prime, so that nothing periodic hides between two copies of a world.
+/// Prime, so that copying the world does not align with periodic behaviour.
 inline constexpr u64 kEventsPerCopy = 499;
 
 /// How to run. Nothing that happens in the run may depend on this.
 struct RunManner {
-  u64 copied_every = 0;     // every N events the run goes on with a copy of its world; 0: never
-  bool with_state = false;  // the result has a digest of the state at the end
-  bool searches_history = true;  // false: only the log judges the history, which is much faster
-  bool runs_probes = true;       // false: no trial runs on a copy of the cluster
+  u64 copied_every = 0;          // replace the world with a copy every N events; 0: never
+  bool with_state = false;       // the result has a digest of the state at the end
+  bool searches_history = true;  // false: check the history only against the log (faster)
+  bool runs_probes = true;       // false: skip the probes on copies of the cluster
   bool keeps_digest = true;
-  bool copies_to_deviate = false;  // It goes on with a copy at each deviation, as a search does.
+  bool copies_to_deviate = false;  // copy the world at each fork or crash point, as a search does
   bool isolates_nodes = false;     // to expose a user's global variables; see Isolation
 };
 

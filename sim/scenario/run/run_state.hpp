@@ -1,4 +1,4 @@
-// A run that is under way: its world, and all that watches it. Phases and verbs share it.
+// The state of a run in progress, shared by its phases and by the verb handlers.
 #pragma once
 
 #include <algorithm>
@@ -28,11 +28,11 @@ struct RunParts {
   u64 history_at_healing = kNoEvent;  // History::events() when the faults stopped
   Bindings bindings;
   RunManner manner;
-  Term named;  // the latest term whose leader a step has named
+  Term named;  // the latest term whose leader was named with "as"
   std::optional<Violation> violation;
   std::string excuse;  // the certificate that proves why the cluster could not converge
 
-  /// A crash or a failure that waits for its effect, and the step that ordered it.
+  /// A deferred crash or disk failure, and the step that armed it.
   struct Order {
     const Step* step = nullptr;
     NodeId node;
@@ -42,17 +42,17 @@ struct RunParts {
   std::vector<Order> orders;
   std::size_t steps_done = 0;   // of the script, with the current one
   bool passed_over = false;     // the current step found nothing to act on
-  bool has_had_chaos = false;   // by the verb of that name
+  bool has_had_chaos = false;   // a "chaos" step has run
   bool exceeds_model = false;   // as in RunResult
-  std::vector<UserCall> calls;  // likewise
-  // Of a recorded schedule:
+  std::vector<UserCall> calls;  // as in RunResult
+  // Only for recorded schedules:
   std::vector<std::size_t> steps_passed_over;
-  std::vector<VirtualTime> steps_began;  // before they waited
+  std::vector<VirtualTime> steps_began;  // start times, before each step's delay
   std::vector<PickedMessage> picked;
   std::vector<OperationId> proposals;
   std::map<u64, std::optional<OperationId>> last_of_client;  // by RequestArgs::client
 
-  // Of the scenario's deviations:
+  // Progress through the forks and the crash point:
   std::size_t forks_done = 0;
   std::optional<Trap> crash_trap;  // set for the next event
   bool chaos_is_over = false;      // the crash point was reached; now the cluster must converge
@@ -63,11 +63,11 @@ struct RunParts {
   }
 };
 
-/// A copy is a run of its own.
+/// Copyable: a copy continues independently of the original.
 struct RunState : RunParts {
  private:
   World world_;
-  bool touched_ = false;  // changed by hand since the last event
+  bool touched_ = false;  // change() was called since the last event
 
  public:
   const World& world;
@@ -85,9 +85,9 @@ struct RunState : RunParts {
     touched_ = true;
     return world_;
   }
-  /// What a script does to the world by hand.
+  /// The interface through which a script modifies the world.
   ScriptControls controls() { return ScriptControls{change()}; }
-  /// A crash at an effect of the next event, which ends the chaos.
+  /// Arms a crash at an effect of the next event. The crash ends the fault phase.
   void arm(const Trap& trap) {
     crash_trap = trap;
     controls().arm_trap(trap);
@@ -110,8 +110,7 @@ struct RunState : RunParts {
     }
     return true;
   }
-  /// Takes over the violation that the checks found, if the run has none yet. False: the run has
-  /// none.
+  /// Adopts the checkers' violation if the run has none yet. Returns whether it has one now.
   bool adopt_finding() {
     if (!violation) violation = checks->violation();
     return violation.has_value();
@@ -122,12 +121,12 @@ struct RunState : RunParts {
     if (watcher != nullptr) watcher->say(world, text);
   }
   void fail(ViolationKind kind, std::string property, std::string sentence);
-  /// Takes the result of a trial on a copy of the world. False: it is a violation.
+  /// Records the result of a probe on a copy of the world. Returns false on a violation.
   bool take_probe_result(Finding finding);
-  /// The script asks for something impossible, which says nothing about the core. Returns false. If
-  /// the step is optional, or the schedule is recorded, it is skipped, and the result is true.
+  /// Reports a script error and returns false. An optional or recorded step is skipped instead, and
+  /// the result is true.
   bool mistake(const Step& step, std::string_view why);
-  /// The step changes nothing. That is a mistake from form 2 on; in form 1 the story says so.
+  /// Reports a step without effect: an error since format version 2, only logged in version 1.
   bool has_no_effect(const Step& step, std::string_view why);
 
  private:
@@ -137,29 +136,28 @@ struct RunState : RunParts {
   bool take_in(const StepRecord& record);
 };
 
-/// The rest of a run, from the end of its script on: chaos, healing, claims.
+/// Runs everything after the script: remaining faults, healing and final expectations.
 void finish(RunState& run);
 
 /// Runs the whole script. False: there is a violation, run.violation.
 bool do_script(RunState& run);
-/// The parts of that: what comes before the first step, and the next step.
+/// do_script() in pieces, for callers that execute one step at a time.
 bool begin_script(RunState& run);
 bool do_step(RunState& run, const Step& step);
-/// From now on, what `words` name happens only when the script says so, and all else by itself.
+/// Schedules the event kinds in `words` manually from now on, and all others automatically.
 void take_over(RunState& run, const std::vector<std::string>& words);
 /// Tells the watcher the logs of `nodes`. Equal logs share a line.
 void say_logs(RunState& run, std::span<const NodeId> nodes);
-/// For Scenario::comes_to_rest(): runs all events that are not by hand. False as above.
+/// Runs the automatically scheduled events that are due. Returns false on a violation.
 bool come_to_rest(RunState& run);
-/// Checks that all `claims` hold now. False as above.
+/// Checks the expectations now. Returns false on a violation.
 bool check_claims(RunState& run, std::span<const Claim> claims);
 /// Whether all proposals of the script have their answers.
 bool all_answered(const RunState& run);
-/// Whether every crash and failure that the script ordered for a later effect has happened. False
-/// as above.
+/// Fails the run and returns false if a deferred crash or disk failure never fired.
 bool all_orders_came(RunState& run);
 
-/// Faults stop; the cluster must come to rest. False as above.
+/// Stops the faults and waits for the cluster to converge. Returns false on a violation.
 bool converge(RunState& run);
 /// Gives the run a violation of `convergence`, and returns false.
 bool fails_to_converge(RunState& run, const std::string& why);

@@ -1,4 +1,4 @@
-// Counts what has happened in a run so far, for claims such as "events_min".
+// Counts a run's events, for expectations such as "events_min".
 #pragma once
 
 #include <map>

@@ -110,7 +110,7 @@ void read_expected(const Value& value, const ValueShape& shape, Claim& claim) {
   }
 }
 
-/// Adds one claim for each leaf of `value`. The keys on the way there set its node and its word.
+/// Adds an expectation for each leaf of `value`. The enclosing keys set its `node` and `word`.
 void add_claims(const Value& value, const ValueShape& shape, Claim claim,
                 std::vector<Claim>& claims) {
   claim.line = value.line;

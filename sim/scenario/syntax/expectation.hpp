@@ -1,4 +1,4 @@
-// The syntax of expectations, and the claims that they parse into. run/claims.cpp evaluates them.
+// The syntax of expectations, and their parsed representation.
 #pragma once
 
 #include <string>
@@ -11,7 +11,7 @@ namespace snowflk::sim::scenario {
 
 struct Form;
 
-/// What a claim is about. The comments say which members of Claim hold what is expected.
+/// The kind of an expectation. Each comment names the members that hold the expected value.
 enum class Subject : u8 {
   role,                  // the role of `node` is one of `words`
   role_not,              // the role of `node` is none of `words`
@@ -50,7 +50,7 @@ enum class Subject : u8 {
 };
 std::string_view name_of(Subject subject);
 
-/// One thing that is expected.
+/// One assertion about the cluster.
 struct Claim {
   Subject subject = Subject::role;
   NodeRef node;
@@ -69,7 +69,7 @@ struct Claim {
 
 const Form& expectation_form();
 
-/// The claims of the expectation at `path`. REQUIRES: it matches expectation_form().
+/// Parses the expectation object at `path`. REQUIRES: it matches `expectation_form`.
 std::vector<Claim> claims_of(const Value& expectation, const std::string& path);
 
 }  // namespace snowflk::sim::scenario

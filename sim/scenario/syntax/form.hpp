@@ -58,7 +58,7 @@ struct ValueShape {
 struct Key {
   std::string_view name;
   ValueShape shape;
-  std::string_view means;  // a sentence without its full stop
+  std::string_view means;  // description, without a final period
   bool required = false;
   std::string otherwise = {};  // the default; empty: `means` says it, or there is none
 };

@@ -170,7 +170,7 @@ std::expected<Value, ParseError> parse_json(std::string_view text) {
   Builder builder{position};
   const char* const begin = plain->data();
   const char* const end = begin + plain->size();
-  // The builder keeps the first error; what sax_parse returns says no more.
+  // The builder records the first error, so the return value is redundant.
   static_cast<void>(nlohmann::json::sax_parse(LineCursor{begin, &position},
                                               LineCursor{end, &position}, &builder));
   return builder.take();

@@ -9,7 +9,7 @@
 namespace snowflk::sim::scenario {
 namespace {
 
-constexpr i64 kPaddedBytesMax = 256L << 20;  // of all such texts in a file
+constexpr i64 kPaddedBytesMax = 256L << 20;  // total size of a file's padded strings
 
 // The recursion is at most as deep as the file is nested: kDepthMax.
 std::optional<ParseError> expand_within(Value& value, i64& bytes_left) {

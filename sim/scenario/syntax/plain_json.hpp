@@ -1,4 +1,4 @@
-// JSON as people save it: with comments, with a comma after the last item, in another encoding.
+// Normalizes hand-edited JSON: strips comments and trailing commas, and checks the encoding.
 #pragma once
 
 #include <expected>

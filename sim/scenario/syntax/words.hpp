@@ -1,4 +1,4 @@
-// The words that a scenario may have as values.
+// The keywords that scenario files use as values.
 #pragma once
 
 #include <algorithm>
@@ -38,14 +38,14 @@ std::span<const std::string_view> moment_words();
 inline constexpr std::array<std::string_view, 4> kVerdictWords{"pass", "safety", "liveness",
                                                                "linearizability"};
 
-/// The order in which the messages that a jam held arrive.
+/// The delivery order of buffered messages when a blocked link heals.
 inline constexpr std::array<std::string_view, 3> kOrderWords{"drawn", "kept", "reversed"};
 
 inline constexpr std::array<std::string_view, 3> kUnsyncedWords{"drawn", "lost", "kept"};
 
 inline constexpr std::array<std::string_view, 6> kOperationWords{
     "create", "write", "sync", "sync_directory", "rename", "unlink"};
-/// Reads can fail too, but they wait in no lane.
+/// The disk operations that can fail: the queued ones, and reads.
 inline constexpr std::array<std::string_view, 7> kFailingWords{
     "create", "write", "sync", "sync_directory", "rename", "unlink", "read"};
 

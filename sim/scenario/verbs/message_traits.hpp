@@ -1,5 +1,4 @@
-// What a step can ask of a message beyond its type and link: its term, its last entry, whether it
-// has entries, and whether it grants what was asked.
+// Message filters beyond type and link: term, last entry, presence of entries, and success.
 #pragma once
 
 #include <optional>

@@ -71,8 +71,8 @@ void say_logs(RunState& run, std::span<const NodeId> nodes) {
   for (const auto& [row, names] : rows) run.say(fmt::format("{}: {}", names, row));
 }
 
-// What is not by hand takes no time here: reads, starts, connections, and messages to and from
-// clients. The bound ends the loop if a broken core never stops.
+// Automatically scheduled events (reads, starts, connections, client messages) complete almost
+// instantly here. The limit guards against a node that never becomes idle.
 bool come_to_rest(RunState& run) {
   constexpr int kEventsMax = 10'000;
   constexpr Duration kAtOnce = microseconds(200);  // as long as the largest write takes

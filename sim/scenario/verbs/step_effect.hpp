@@ -1,4 +1,4 @@
-// Tells whether a step has changed anything, for the verbs that cannot tell by themselves.
+// Detects steps that have no effect.
 #pragma once
 
 #include <optional>
@@ -7,8 +7,8 @@
 
 namespace snowflk::sim::scenario {
 
-/// A digest of all that the step can change. If it is the same after the step, that had no effect.
-/// Nothing: the step is not judged in this way.
+/// A digest of the state that the step can change, to compare before and after it. Returns nullopt
+/// if the step is exempt.
 std::optional<Digest> reach_of(const RunState& run, const Step& step);
 
 }  // namespace snowflk::sim::scenario

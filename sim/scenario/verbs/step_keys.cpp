@@ -47,7 +47,7 @@ constexpr std::array kBesideVerbs{
     StepKey{"term", kNumber, field<&MessageArgs::term>, "Only messages of this term"},
     StepKey{
         "last_entry", kNumber, field<&MessageArgs::last_entry>,
-        "Only messages that speak of a log up to this index: its last entry, in a request for a "
+        "Only messages that refer to a log up to this index: its last entry, in a request for a "
         "vote; the last one sent or before them, in append_entries; the last one that is equal, "
         "in its reply"},
     StepKey{"entries", kBoolean, field<&MessageArgs::entries>,
@@ -73,7 +73,7 @@ constexpr std::array kBesideVerbs{
             "renamed or removed file, then for each sector and each length of a file. 1: it is "
             "there, 0: it is lost"},
     StepKey{"under_way", word_shape(kUnderWayWords), field<&CrashArgs::in_flight_lane>,
-            "While disk operations are finished by hand: the crash may leave a part of the "
+            "While disk operations are manually scheduled: the crash may leave a part of the "
             "operation that waits in this lane; in both lanes if left out"},
     StepKey{"how", word_shape(kLastingWords), field<&LeaveOutArgs::fault>,
             "The fault in which these nodes stay"},
@@ -87,7 +87,7 @@ constexpr std::array kBesideVerbs{
             "The nodes are started with another list of members than the cluster has, so each "
             "that has a directory refuses to start"},
     StepKey{"ppm", integer_shape(-50'000, 50'000), field<&ClockArgs::drift_ppm>,
-            "How many millionths the clock runs fast; negative: slow"},
+            "The clock drift in parts per million; negative: slow"},
     StepKey{"ms", integer_shape(-1'000'000'000'000, 1'000'000'000'000), field<&ClockArgs::jump_ms>,
             "How many milliseconds the clock jumps forward; negative: back"},
     StepKey{"ns", integer_shape(-1'000'000, 1'000'000), field<&ClockArgs::jump_ns>,
@@ -95,8 +95,9 @@ constexpr std::array kBesideVerbs{
     StepKey{"by", kDuration, field<&ClockArgs::advance>, "How much time passes on the node"},
     StepKey{"operation", word_shape(kFailingWords),
             field<&FinishArgs::operation, &FailArgs::operation>, "The kind of disk operation"},
-    StepKey{"lane", word_shape(kLaneWords), field<&FinishArgs::lane>,
-            "The lane of the disk. If left out: the log lane, or the other if nothing waits there"},
+    StepKey{
+        "lane", word_shape(kLaneWords), field<&FinishArgs::lane>,
+        "The disk queue (lane). If left out: the log lane, or the other if nothing waits there"},
     StepKey{"error", word_shape(kErrorWords), field<&FinishArgs::error>,
             "The operation fails with this error: no space, or an I/O error. What it wrote may "
             "be there all the same"},
@@ -109,13 +110,13 @@ constexpr std::array kBesideVerbs{
             "The length of a damaged range, which otherwise extends to the end of the file. A read "
             "does not fail, but returns only this many bytes"},
     StepKey{"other", kTerm, field<&DamageArgs::other_entry>,
-            "The entry whose page is the other page"},
+            "The entry whose disk page a misdirected read or write hits instead"},
     StepKey{"other_file", kFile, field<&DamageArgs::other_file>,
-            "The file that has the other page"},
+            "The file that a misdirected read or write hits instead"},
     StepKey{"other_byte", kNumber, field<&DamageArgs::other_offset>,
             "A byte of the other page in \"other_file\"; 0 if left out"},
     StepKey{"optional", kBoolean, field<&Step::optional>,
-            "If the step finds nothing to act on, it is skipped, and is no mistake"},
+            "If the step finds nothing to act on, it is skipped without an error"},
     StepKey{"once", kBoolean, field<&DamageArgs::once>,
             "Only the next read of the page returns old data; every read does if left out"},
 };

@@ -41,12 +41,12 @@ struct StepKey {
   std::string_view name;
   ValueShape shape;
   StepMember (*member)(Step& step) = nullptr;
-  std::string_view means;  // a sentence without its full stop
+  std::string_view means;  // description, without a final period
 };
 
 /// "after" and "note", which any step may have.
 std::span<const StepKey> keys_of_every_step();
-/// The keys that may stand beside some verbs.
+/// The keys that are arguments of verbs.
 std::span<const StepKey> keys_beside_verbs();
 /// REQUIRES: keys_beside_verbs() has one of this name.
 const StepKey& key_beside_verb(std::string_view name);

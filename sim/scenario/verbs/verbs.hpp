@@ -19,7 +19,7 @@
 
 namespace snowflk::sim::scenario {
 
-/// What VerbRow::wrong is given to check.
+/// The input to a verb's validation function.
 struct StepText {
   const Value& value;  // the object in the file
   const Step& step;
@@ -66,9 +66,9 @@ constexpr bool never(const Step&) { return false; }
 struct VerbOptions {
   /// Where the value of the verb itself is stored.
   StepMember (*value)(Step& step) = field<&Step::nodes>;
-  KeyNames needs = {};     // keys that it must have beside it
+  KeyNames needs = {};     // required arguments
   KeyNames may_have = {};  // keys that it may have; verb_rows() adds "optional"
-  /// Checks what the form cannot; null: there is nothing more.
+  /// Validation beyond the schema; may be null.
   std::optional<ParseError> (*wrong)(const StepText& text) = nullptr;
   bool (*is_fault)(const Step& step) = never;
   /// The line of the story before the step: "cut" makes "cut: 1 -> 2". Empty: `tell` makes the
@@ -117,7 +117,7 @@ NodeId node_of(const RunState& run, const Step& step);
 std::string print_nodes(const RunState& run, const Step& step);
 std::string print_links(const Step& step);
 
-// The topics.
+// The verb tables, by topic.
 std::span<const VerbRow> verbs_of_time();
 std::span<const VerbRow> verbs_of_messages();
 std::span<const VerbRow> verbs_of_links();

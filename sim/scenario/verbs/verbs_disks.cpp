@@ -167,7 +167,7 @@ constexpr std::array kVerbsOfDisks{
              {.story = "disk operations wait", .needs_effect = true}),
     verb_row(Verb::release_disk, "release_disk", kNodes, do_hold_disk,
              "Disk operations of these nodes wait no longer",
-             {.story = "disk operations go on", .needs_effect = true}),
+             {.story = "disk operations resume", .needs_effect = true}),
     verb_row<FinishArgs>(
         Verb::finish, "finish", kNode, do_finish,
         "The oldest disk operation that waits in a lane of this node is done",

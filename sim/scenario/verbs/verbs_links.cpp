@@ -1,4 +1,4 @@
-// Verbs that cut links, shape the network, and join it again.
+// Verbs that partition and heal the network.
 #include <array>
 
 #include <fmt/format.h>
@@ -87,8 +87,8 @@ constexpr std::array kVerbsOfLinks{
         {.value = field<&Step::links>, .is_fault = always, .story = "cut", .needs_effect = true}),
     verb_row<HealArgs>(
         Verb::heal, "heal", kPlaces, do_heal,
-        "Joins these links again, or all links of a node, or all: \"1->2\", a node, \"all\"",
-        {.may_have = {"order"}, .story = "joined again", .needs_effect = true}),
+        "Heals these links, or all links of a node, or all: \"1->2\", a node, \"all\"",
+        {.may_have = {"order"}, .story = "partition healed", .needs_effect = true}),
     verb_row(Verb::split, "split", kNodes, do_split,
              "Splits the network into two sides: these nodes, and all others",
              {.is_fault = always, .story = "split off", .needs_effect = true}),

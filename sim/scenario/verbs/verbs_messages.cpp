@@ -1,4 +1,4 @@
-// Verbs of clients, of single messages and of streams.
+// Verbs for client requests, individual messages and peer connections.
 #include <algorithm>
 #include <array>
 
@@ -48,8 +48,8 @@ bool do_propose(RunState& run, const Step& step) {
   const Operation& asked = history.operation(operation);
   const std::string command = story::phrase_command(history, asked);
   SNOWFLK_ASSERT(asked.outcome == Outcome::pending);  // The parser has checked the words.
-  run.say(fmt::format("client {} asks {}: {}", asked.process % kProcessStep, run.bindings.print(to),
-                      command));
+  run.say(fmt::format("client {} sends {}: {}", asked.process % kProcessStep,
+                      run.bindings.print(to), command));
   return true;
 }
 
@@ -104,7 +104,7 @@ bool fits_step(const AnyMessage& message, std::string_view kind, const MessageAr
          std::ranges::any_of(filters, matches) && has_traits(message.bytes, wanted);
 }
 
-/// The numbers of all held messages that fit, oldest first.
+/// The numbers of all held messages that match the step, oldest first.
 std::vector<u64> all_fitting(const RunState& run, const Step& step) {
   const auto& wanted = step.args<MessageArgs>();
   const std::vector<MessageFilter> filters = filters_of(run, step);
@@ -115,7 +115,7 @@ std::vector<u64> all_fitting(const RunState& run, const Step& step) {
   return numbers;
 }
 
-/// Those of them that the step acts on.
+/// The matching messages that the step selects.
 std::vector<u64> fitting(const RunState& run, const Step& step) {
   const auto& wanted = step.args<MessageArgs>();
   std::vector<u64> numbers = all_fitting(run, step);
@@ -166,8 +166,8 @@ Spoiling spoiling_of(const MessageArgs& wanted) {
           .impossible = enum_named<Impossible>(wanted.impossible).value_or(Impossible::none)};
 }
 
-/// A stream keeps its order, and the order of a client's commands relies on that. So if commands
-/// share a client, the forwards that this one would overtake are lost, and likewise their replies.
+/// Pipelined commands rely on FIFO connections. So if commands share a client, drop the older
+/// forwarded requests or replies that this message would overtake.
 void lose_overtaken(RunState& run, u64 number) {
   if (run.last_of_client.upper_bound(0) == run.last_of_client.end()) return;
   const auto held = run.world.links().holds().messages();
@@ -225,7 +225,7 @@ bool do_hold(RunState& run, const Step& step) {
   return true;
 }
 
-/// A held message does not remember that it is spoiled, so only intact ones count.
+/// Skips corrupted messages, because holding one would undo the corruption.
 bool do_intercept(RunState& run, const Step& step) {
   const auto& wanted = step.args<MessageArgs>();
   const std::vector<MessageFilter> filters = filters_of(run, step);
@@ -239,7 +239,7 @@ bool do_intercept(RunState& run, const Step& step) {
     run.change().links().intercept(pending.argument);
     return true;
   }
-  return run.mistake(step, fmt::format("no such datagram is under way: {}", telling(run, step)));
+  return run.mistake(step, fmt::format("no such datagram is in flight: {}", telling(run, step)));
 }
 
 bool do_release(RunState& run, const Step& step) {
@@ -320,7 +320,7 @@ constexpr std::array kVerbsOfMessages{
                            .needs_effect = true}),
     verb_row<MessageArgs>(
         Verb::intercept, "intercept", kMessage, do_intercept,
-        "Of the datagrams of this type that are under way, the next to arrive waits",
+        "Of the datagrams of this type that are in flight, the next to arrive is held",
         {.value = field<&MessageArgs::type>,
          .may_have = {"link", "number", "term", "last_entry", "entries", "granted", "sent_in"},
          .wrong = wrong_pick,

@@ -75,7 +75,7 @@ std::string tell_crash(const RunState& run, const Step& step) {
 
 bool do_upgrade(RunState& run, const Step& step) {
   const auto& crash = step.args<CrashArgs>();
-  // No entry begins the first version of a world, so nothing would keep an older program out.
+  // A world's initial version is not recorded in the log, so nodes could not reject an older one.
   if (form_of(*run.scenario) > 1 && crash.version < first_version(run.world.options())) {
     return run.mistake(step, "the cluster never ran this version: begin with it in \"versions\"");
   }
@@ -100,8 +100,7 @@ std::string_view hindrance(const World& world, Verb verb, NodeId node) {
   return world.is_paused(node) ? "is paused already" : "";
 }
 
-/// "all" means the nodes to which this can be done. If a step names a node to which it cannot, that
-/// is a mistake.
+/// "all" skips nodes in the wrong state. Naming such a node explicitly is a script error.
 bool do_process(RunState& run, const Step& step) {
   for (const NodeId node : nodes_of(run, step)) {
     const std::string_view why = hindrance(run.world, step.verb, node);
@@ -123,7 +122,7 @@ bool do_process(RunState& run, const Step& step) {
 
 // ---- Faults that last -------------------------------------------------------------------------
 
-/// A node can be left out only once.
+/// A node can have only one permanent fault.
 bool do_leave_out(RunState& run, const Step& step) {
   const auto fault = enum_named<LastingFault>(step.args<LeaveOutArgs>().fault);
   SNOWFLK_ASSERT(fault.has_value());  // The parser rejects other words.
@@ -138,7 +137,7 @@ bool do_leave_out(RunState& run, const Step& step) {
 }
 
 std::string tell_leave_out(const RunState& run, const Step& step) {
-  return fmt::format("left out for good, {}: {}", step.args<LeaveOutArgs>().fault,
+  return fmt::format("permanent fault, {}: {}", step.args<LeaveOutArgs>().fault,
                      print_nodes(run, step));
 }
 
@@ -165,7 +164,7 @@ bool do_campaign(RunState& run, const Step& step) {
   const u64 before = run.tally.stood(node);
   const auto tell_outcome = [&] {
     if (run.tally.stood(node) == before && run.world.system().reports_election_timeouts()) {
-      run.say(run.bindings.print(node) + " does not stand for election");
+      run.say(run.bindings.print(node) + " does not start an election");
     }
     return true;
   };
@@ -238,7 +237,7 @@ bool do_clock(RunState& run, const Step& step) {
 std::string tell_clock(const RunState& run, const Step& step) {
   const auto& clock = step.args<ClockArgs>();
   if (step.verb == Verb::drift) {
-    return fmt::format("the clock of {} runs {} millionths {}", print_nodes(run, step),
+    return fmt::format("the clock of {} runs {} ppm {}", print_nodes(run, step),
                        clock.drift_ppm < 0 ? -clock.drift_ppm : clock.drift_ppm,
                        clock.drift_ppm < 0 ? "slow" : "fast");
   }
@@ -272,7 +271,7 @@ constexpr std::array kVerbsOfProcesses{
         {.may_have = {"bootstrap", "wrong_members"}, .story = "restart", .needs_effect = true}),
     verb_row(Verb::pause, "pause", kNodes, do_process, "Pauses these processes, as SIGSTOP does",
              {.is_fault = always, .story = "pause", .needs_effect = true}),
-    verb_row(Verb::resume, "resume", kNodes, do_process, "Lets these paused processes go on",
+    verb_row(Verb::resume, "resume", kNodes, do_process, "Resumes these paused processes",
              {.story = "resume", .needs_effect = true}),
 };
 
@@ -285,7 +284,7 @@ constexpr std::array kVerbsOfNodes{
                         "Kills these processes; they start again in another version",
                         {.needs = {"version"}, .may_have = {"under_way"}, .is_fault = always}),
     verb_row<CampaignArgs>(Verb::campaign, "campaign", kNode, do_campaign,
-                           "The election timeout of this node passes: it stands for election. A "
+                           "The election timeout of this node passes: it starts an election. A "
                            "leader sends heartbeats instead",
                            {.may_have = {"pre_vote"}, .tell = tell_campaign}),
     verb_row<CompactArgs>(Verb::compact, "compact", kNodes, do_compact,

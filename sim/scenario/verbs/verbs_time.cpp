@@ -1,4 +1,4 @@
-// Verbs that let time pass, wait for a condition or check one, and say what happens by itself.
+// Verbs that advance time, await or check conditions, and control scheduling.
 #include <algorithm>
 #include <array>
 
@@ -24,7 +24,7 @@ bool new_leader(const RunState& run) {
   return run.world.raft(leader)->term > run.named;
 }
 
-// A disk operation, like a message, is not under way while it waits for the script.
+// A disk operation that the script holds does not count as in flight.
 bool is_busy(const Host& host) {
   for (const bitcask::Lane lane : {bitcask::Lane::log, bitcask::Lane::background}) {
     if (!host.disk.tasks(lane).empty() && host.disk.waiting(lane) == nullptr) return true;
@@ -45,7 +45,7 @@ std::string awaited(const RunState& run, const ConditionArgs& until) {
     return fmt::format("no node leads a term later than {}", run.named.value);
   }
   if (until.keyword == "answered") return "a proposal has no answer";
-  return "messages or disk operations are still under way";
+  return "messages or disk operations are still in flight";
 }
 
 bool do_until(RunState& run, const Step& step) {
@@ -108,7 +108,7 @@ bool do_by_hand(RunState& run, const Step& step) {
 }
 
 std::string describe_redraw(const RunState&, const Step& step) {
-  return fmt::format("random draws start anew, from {}", step.args<RedrawArgs>().seed);
+  return fmt::format("reseeded with {}", step.args<RedrawArgs>().seed);
 }
 
 bool do_redraw(RunState& run, const Step& step) {
@@ -141,19 +141,20 @@ std::span<const VerbRow> verbs_of_time() {
       verb_row<ConditionArgs>(
           Verb::until, "until", kCondition, do_until,
           "Time passes until a node leads a later term than all leaders that have a name (leader), "
-          "all proposals are answered (answered), no message and no disk operation is under way "
+          "all proposals are answered (answered), no message and no disk operation is in flight "
           "(idle), or an expectation holds",
           {.value = field<&ConditionArgs::claims>,
            .may_have = {"as", "within"},
            .wrong = wrong_until}),
       verb_row<ConditionArgs>(Verb::expect, "expect", form_shape(expectation_form()), do_expect,
-                              "All of this holds now", {.value = field<&ConditionArgs::claims>}),
+                              "Checks these expectations now",
+                              {.value = field<&ConditionArgs::claims>}),
       verb_row<ByHandArgs>(
           Verb::by_hand, "by_hand", kByHand, do_by_hand,
-          "From now on this happens only when the script says so, and all else by itself",
+          "From now on these event kinds are scheduled manually, and all others automatically",
           {.value = field<&ByHandArgs::kinds>}),
       verb_row<RedrawArgs>(Verb::redraw, "redraw", kTerm, do_redraw,
-                           "Random draws start anew from this number, as after a fork",
+                           "Reseeds the run with this number, as after a fork",
                            {.value = field<&RedrawArgs::seed>, .tell = describe_redraw}),
       verb_row<IntervalArgs>(
           Verb::chaos, "chaos", kDuration, do_chaos,

@@ -52,7 +52,7 @@ class LightNode : public SimNode {
                const std::function<void()>& append);
   [[nodiscard]] Registers& registers() { return registers_; }
 
-  /// Saved state digests depend on this order.
+  /// Visits the node's state, including `core`. Saved state digests depend on this order.
   void walk_around(state::Visitor& visitor, const auto& core) const {
     state::walk_member<true>(visitor, "storage", storage_);
     state::walk_member<true>(visitor, "incarnation", incarnation_);

@@ -53,8 +53,7 @@ void LightSystem::restrict_options(WorldOptions& options) const {
 std::optional<std::string> LightSystem::unsupported_option(const WorldOptions& options) const {
   const kv::Service& service = kv::service_of(options.type);
   if (service.type() != nullptr) {
-    return fmt::format("protocol nodes cannot replicate {}: that needs whole nodes",
-                       service.name());
+    return fmt::format("protocol nodes cannot replicate {}: that needs full nodes", service.name());
   }
   WorldOptions possible = options;
   restrict_options(possible);

@@ -33,7 +33,7 @@ class LightSystem : public System {
   /// An error message unless a script may propose this command.
   [[nodiscard]] virtual std::string unsupported_command(std::span<const std::string_view> words,
                                                         const AnyProtocol* user_code) const = 0;
-  /// Empty if the words are no command.
+  /// Encodes a command; empty if it is invalid.
   static std::vector<std::byte> encoded(std::span<const std::string_view> words);
 };
 

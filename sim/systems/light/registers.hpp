@@ -14,12 +14,12 @@
 
 namespace snowflk::sim {
 
-/// It borrows from its command.
+/// A decoded GET or SET. Its views point into the command's bytes.
 struct RegisterCall {
   std::string_view key;
   std::optional<std::string_view> value;  // nothing: it is a GET
 };
-/// Nothing: the bytes are another command, or none.
+/// Returns nullopt unless `command` is a GET or a plain SET.
 std::optional<RegisterCall> register_call_in(Bytes command);
 
 class Registers {
@@ -59,7 +59,7 @@ class Registers {
 
   [[nodiscard]] Instant deadline() const { return reads_.empty() ? kNever : reads_[0].deadline; }
   [[nodiscard]] LogIndex applied() const { return applied_; }
-  /// Of all commands that it has applied.
+  /// A hash of all applied commands.
   [[nodiscard]] u64 digest() const { return digest_; }
   [[nodiscard]] const auto& values() const { return values_; }
 
@@ -71,7 +71,7 @@ class Registers {
   u64 digest_ = 0;
   std::map<std::string, std::string> values_;
   std::vector<Proposal> proposals_;  // the oldest first
-  std::vector<Read> reads_;          // likewise
+  std::vector<Read> reads_;          // oldest first
   SNOWFLK_STATE(applied_, digest_, values_, proposals_, reads_);
 };
 

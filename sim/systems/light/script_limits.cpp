@@ -42,7 +42,7 @@ std::string_view key_for_full_nodes(const scenario::Step& step) {
 }
 
 std::string needs_full_nodes(std::string_view key) {
-  return fmt::format("\"{}\" needs whole nodes, and this scenario has protocol nodes", key);
+  return fmt::format("\"{}\" needs full nodes, and this scenario has protocol nodes", key);
 }
 
 }  // namespace

@@ -9,7 +9,7 @@
 namespace snowflk::sim {
 namespace {
 
-/// A message or a sync from before the calm may reveal a later term, or hold up a heartbeat.
+/// A message or sync left over from the fault phase may reveal a later term or delay a heartbeat.
 bool has_stragglers(const World& world, EventId calm_since) {
   return std::ranges::any_of(world.schedule().in_order(), [&](const Pending& pending) {
     return (pending.kind == EventKind::datagram || pending.kind == EventKind::disk_done) &&
@@ -17,7 +17,7 @@ bool has_stragglers(const World& world, EventId calm_since) {
   });
 }
 
-/// Who has ended the leadership; nobody: it lasts.
+/// The node that ended the leadership, or no node if it continues.
 NodeId deposer(const World& world, NodeId leader, Term term) {
   for (u32 id = 1; id <= world.size(); ++id) {
     if (!world.is_left_out(NodeId{id}) && world.raft(NodeId{id})->term != term) return NodeId{id};
@@ -28,7 +28,7 @@ NodeId deposer(const World& world, NodeId leader, Term term) {
 }  // namespace
 
 bool leader_must_stay(const World& world, EventId calm_since) {
-  // A node that is left out may still be heard.
+  // A node that can send but not receive may still disrupt the leader.
   const bool is_calm = std::ranges::none_of(
       world.nodes(), [&](NodeId id) { return world.host(id).lasting == LastingFault::deaf; });
   return is_calm && !has_stragglers(world, calm_since);

@@ -1,5 +1,5 @@
-// A leader stays as long as nothing fails. This is for light nodes, whose worlds may not be
-// copyable. sim/systems/full/probes/idling.hpp checks the same of full nodes, on a copy.
+// Checks that a leader keeps its role while nothing fails. This runs on the world itself, because
+// light nodes may not be copyable. It does not verify stability during faults.
 #pragma once
 
 #include "sim/world/world.hpp"

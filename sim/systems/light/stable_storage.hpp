@@ -41,15 +41,15 @@ class StableStorage {
     std::optional<std::string> value{};  // nothing: the name is removed
     SNOWFLK_STATE(hard_state, first, entries, name, value);
   };
-  /// Returns its ticket. Tickets count from 1 in each incarnation. REQUIRES: it leaves no gap after
-  /// last_written().
+  /// Starts a write and returns its sequence number (ticket), from 1 in each incarnation.
+  /// REQUIRES: it leaves no gap after last_written().
   u64 begin(Write write);
   /// The write is durable at once. It overtakes only writes that change something else.
   void store(Write write);
   /// Asks for a sync of all writes so far, unless one is in flight.
   void sync(node::Effects& effects);
   void on_synced();
-  /// Some first writes survive. Only a sync that was `in_flight` leaves a drawn number of them.
+  /// Keeps a prefix of the pending writes. A random prefix survives only if a sync was `in_flight`.
   void crash(Unsynced unsynced, bool in_flight);
   void fork(u64 number) { crashes_.fork(number); }
 
@@ -61,11 +61,11 @@ class StableStorage {
   /// The last entry that is durable, and that no write will replace.
   [[nodiscard]] LogIndex durable_index() const;
 
-  // What a start finds.
+  // The durable state, which a restart recovers.
   [[nodiscard]] const raft::HardState& hard_state() const { return hard_state_; }
   [[nodiscard]] std::span<const StoredEntry> log() const { return log_; }
   [[nodiscard]] const auto& values() const { return values_; }
-  /// That of a scenario's starting log. No node stores a later one.
+  /// The commit index of the scenario's initial state. It is never updated.
   [[nodiscard]] LogIndex commit_index() const { return commit_index_; }
 
  private:

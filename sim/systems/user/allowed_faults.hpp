@@ -1,4 +1,4 @@
-// Keeps random faults within what a user's store claims to survive.
+// Keeps random crashes within the user's declared fault model.
 #pragma once
 
 #include "sim/systems/user/fault_model.hpp"
@@ -6,9 +6,9 @@
 
 namespace snowflk::sim {
 
-/// The nodes that have crashed, and have not started or not recovered since, with the bit id - 1.
+/// A bitmask (bit id - 1) of the nodes that have crashed and are still down or recovering.
 u32 nodes_down(const World& world);
-/// Whether no more nodes than claimed are down if `node` crashes now.
+/// Whether crashing `node` now stays within the fault model's limit of down nodes.
 bool may_crash(const World& world, NodeId node);
 /// As System::draw_left_out().
 std::vector<LeftOut> draw_down_for_good(World& world);

@@ -64,12 +64,12 @@ std::optional<std::string> invalid(const stores::Survives& survives) {
   const auto is_within = [](stores::Time time, Duration least, Duration most) {
     return least.value <= time.count() && time.count() <= most.value;
   };
-  if (survives.drift_ppm > kDriftPpmMax) return "the claim drift_ppm must be at most 50000";
+  if (survives.drift_ppm > kDriftPpmMax) return "the fault model's drift_ppm must be at most 50000";
   if (bounds_delay(survives) && !is_within(survives.delay, milliseconds(5), seconds(10))) {
-    return "the claim delay must be 0, or between 5 ms and 10 s";
+    return "the fault model's delay must be 0, or between 5 ms and 10 s";
   }
   if (!is_within(survives.served_within, seconds(1), seconds(600))) {
-    return "the claim served_within must be between 1 s and 600 s";
+    return "the fault model's served_within must be between 1 s and 600 s";
   }
   return std::nullopt;
 }

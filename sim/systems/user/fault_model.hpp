@@ -6,7 +6,7 @@
 
 namespace snowflk::sim {
 
-/// A Raft that declares none gets every fault that light nodes support.
+/// A Raft without a declared fault model gets every fault that light nodes support.
 inline bool has_fault_model(const AnyProtocol& code) {
   return code.store != nullptr || code.survives != nullptr;
 }
@@ -25,10 +25,10 @@ inline bool bounds_delay(const stores::Survives& survives) { return survives.del
 inline bool may_pause(const stores::Survives& survives) {
   return survives.pauses && !bounds_delay(survives);
 }
-/// Whether a fault of this class can be within the claims.
+/// Whether the fault model allows this fault class.
 bool is_claimed(FaultClass kind, const stores::Survives& survives, u32 nodes);
 
-/// What is wrong with the claims, as a message.
+/// Returns an error message if the fault model is invalid.
 std::optional<std::string> invalid(const stores::Survives& survives);
 
 /// Removes from a drawn world the faults that are outside the fault model.

@@ -1,4 +1,4 @@
-// Notices when a run goes beyond what a user's store claims to survive. A random world never does.
+// Detects when a run exceeds the user's declared fault model. A random world never does.
 // A script may, and so may a schedule from which the shrinker has removed a step.
 #pragma once
 
@@ -16,7 +16,7 @@ class FaultModelMonitor {
  public:
   /// Called after each event.
   void observe(const World& world, const StepRecord& record);
-  /// For what a script does without an event. `claim` is a literal.
+  /// Records the named limit as exceeded unless `holds`. The name must be a string literal.
   void require(bool holds, std::string_view claim);
   /// Names the first limit that the run has exceeded; empty if there is none.
   [[nodiscard]] std::string note() const {
@@ -29,7 +29,7 @@ class FaultModelMonitor {
   struct Sent {
     u64 frame = 0;  // its hash, plus the event that has sent it
     VirtualTime at;
-    u32 start = 0;        // of its sender
+    u32 start = 0;        // the sender's incarnation
     bool is_owed = true;  // false: its receiver has been down since
   };
   struct Timer {

@@ -13,7 +13,7 @@ namespace snowflk::sim {
 
 class UserHost final : public protocol::Host {
  public:
-  /// What outlasts a step.
+  /// The state that persists between steps.
   struct State {
     Instant now;
     Instant deadline = kNever;
@@ -23,7 +23,7 @@ class UserHost final : public protocol::Host {
 
   UserHost(const AnyProtocol& code, const node::Options& options, u64 entropy);
 
-  /// Null: the step is over. Calls then have no effect, like those of a process that has crashed.
+  /// Attaches the current step. While it is null, sends and writes have no effect.
   void lend(const LightStep* step);
   void end_timer() { state_.deadline = kNever; }
   void rewind(const State& earlier) { state_ = earlier; }
@@ -31,7 +31,7 @@ class UserHost final : public protocol::Host {
   [[nodiscard]] const std::string& answer() const { return answer_; }
   /// The first index that was written since the last call; 0: none.
   LogIndex take_first_written() { return std::exchange(first_written_, {}); }
-  /// The first wrong call. Its message follows "node 2".
+  /// The first invalid call. The caller prefixes its message with "node N".
   [[nodiscard]] const std::optional<Violation>& objection() const { return objection_; }
   [[nodiscard]] const State& state() const { return state_; }
   /// Records a timer for longest_timer(), unless it is so long that it means "never".
@@ -49,16 +49,16 @@ class UserHost final : public protocol::Host {
   u64 write_entries(u64 first, std::span<const protocol::Entry> entries) override;
 
   // The host of a store builds on these.
-  /// False: a call has no effect now.
+  /// Counts a call. Returns false if it must be ignored: outside a step, or after a violation.
   [[nodiscard]] bool takes_call();
-  /// REQUIRES: it is lent.
+  /// REQUIRES: a step is attached.
   [[nodiscard]] const LightStep& step() const { return *step_; }
   /// Adds a call to answer().
   void note(std::string_view call, std::string_view word, std::string_view bytes = {});
-  /// They do not throw, because the caller may be a library in C.
+  /// Records a violation. Does not throw, because the caller may be a C library.
   void object(std::string what);
   void object(Violation violation);
-  /// It objects to a name that the nodes have not declared.
+  /// The index of a message type. Records a violation if the name was not declared.
   std::optional<u32> place_of_message(std::string_view name);
 
  private:

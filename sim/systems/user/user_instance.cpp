@@ -119,7 +119,7 @@ Finding UserInstance::perform(UserBinding& binding, const LightStep& step, UserC
   });
 }
 
-// The effects and the writes of these calls go nowhere, because the world has had them.
+// The effects of replayed calls are discarded, because the world has already applied them.
 Finding UserInstance::repeat_calls(UserBinding& binding, const LightStep& step) {
   destroy();
   host_.rewind(first_state_);

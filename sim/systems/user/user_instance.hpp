@@ -1,7 +1,7 @@
-// The user's object of one incarnation, with its host. A call that goes wrong becomes a finding.
+// Owns the user's object and its host for one incarnation, and turns failed calls into violations.
 //
-// If the object cannot be copied, a copy of this class has none at first. At its first call it
-// starts a new one, and repeats all calls so far.
+// If the object is not copyable, a copy of this class rebuilds it on first use by replaying all
+// earlier calls.
 #pragma once
 
 #include <functional>
@@ -40,10 +40,10 @@ class UserInstance {
   UserInstance& operator=(const UserInstance&) = delete;
   ~UserInstance() { destroy(); }
 
-  /// Makes the call, and adds its result to it. REQUIRES: the first one is a start, and none
-  /// follows a finding or destroy(). A finding's message follows "node 2".
+  /// Executes `call` and stores its result there. The caller prefixes violations with "node N".
+  /// REQUIRES: the first call is a start, and none follows a violation or destroy().
   Finding call(UserBinding& binding, const LightStep& step, UserCall& call, std::string& printed);
-  /// REQUIRES: it follows a call without a finding.
+  /// Inspects the user's object. REQUIRES: the last call succeeded.
   Finding look(const std::function<Finding(const AnyServer&)>& at);
   void destroy();
 
@@ -61,7 +61,7 @@ class UserInstance {
   const AnyProtocol* code_;
   UserHost host_;
   std::unique_ptr<AnyServer> server_;
-  // These three serve only an object that cannot be copied.
+  // Replay state, used only if the object is not copyable.
   UserHost::State first_state_;
   std::shared_ptr<const StableStorage> first_storage_;
   UserCalls calls_;

@@ -82,7 +82,7 @@ void UserNode::after_step(World& world, const node::Effects& effects) {
   Finding found = failure_;
   if (!found && world.schedule().size() > kScheduledMax && !effects.sends.empty()) {
     found = violation_of("message_storm",
-                         fmt::format("sends {}, while {} messages are under way",
+                         fmt::format("sends {}, while {} messages are in flight",
                                      frame_name(effects.sends[0].frame), kScheduledMax));
   }
   if (!found) return;

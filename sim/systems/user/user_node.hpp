@@ -19,7 +19,7 @@ class UserNode : public LightNode, protected UserBinding {
     return instance_ ? instance_->host().longest_timer() : Duration{0};
   }
   void step(const node::Now& now, const node::Input& input, node::Effects& effects) override;
-  /// Reports a node with which the world cannot continue, even without checkers.
+  /// Reports fatal failures of the user's code, even if checkers are disabled.
   void after_step(World& world, const node::Effects& effects) override;
   void append_calls(std::vector<UserCall>& all) const override {
     all.insert(all.end(), calls_.begin(), calls_.end());
@@ -52,8 +52,8 @@ class UserNode : public LightNode, protected UserBinding {
   const AnyProtocol* code_;
   std::optional<UserInstance> instance_;
   u64 reported_ = 0;  // the last write that on_written() got
-  Finding failure_;   // Its message follows "node 2".
-  // Of the last step:
+  Finding failure_;   // after_step() prefixes its message with "node N".
+  // The calls and the output of the last step.
   std::vector<UserCall> calls_;
   std::string printed_;
 };

@@ -114,7 +114,7 @@ Isolation UserSystem::isolation(const WorldOptions& options) const {
   return code.command.empty() && !code.copyable ? Isolation::repeated_calls : Isolation::none;
 }
 
-// Some languages order a map by a number that each process draws, so a second run gets a new one.
+// Some languages randomize map order per process, so use a new process to expose that.
 void UserSystem::before_second_run(const WorldOptions& options) const {
   if (options.user_code->renew != nullptr) options.user_code->renew();
 }

@@ -1,5 +1,5 @@
-// A copy of what a user's Raft says of itself. The differences after each call become the events
-// that core/raft would report, so the same checks, stories and pages work for both.
+// A copy of the state that a user's Raft reports. Changes after each call are translated into
+// core/raft events, so that the same checkers and reports work for both.
 #pragma once
 
 #include "sim/base/raft_view.hpp"
@@ -9,7 +9,7 @@
 
 namespace snowflk::sim {
 
-/// A finding is a state that no Raft can have. Its message follows "node 2".
+/// Reports a violation for states that no Raft can have. The caller prefixes it with "node N".
 class RaftMirror {
  public:
   Finding start(const LightStep& step, const AnyServer& server, Incarnation incarnation);
@@ -37,8 +37,8 @@ class RaftMirror {
   NodeId leader_;
   LogIndex commit_;
   raft::Log log_;
-  u64 turn_ = 0;           // the index that was last compared in turn
-  protocol::Entry entry_;  // reused
+  u64 turn_ = 0;           // round-robin cursor for rechecking old entries
+  protocol::Entry entry_;  // scratch buffer
   std::vector<std::pair<NodeId, protocol::Progress>> progress_;
   u64 reported_commit_ = 0;
   SNOWFLK_STATE(role_, term_, vote_, leader_, commit_, log_, turn_, SNOWFLK_NOT_STATE(entry_),

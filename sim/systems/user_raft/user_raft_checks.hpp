@@ -1,4 +1,4 @@
-// The checkers of a user's Raft. They demand only what holds for every Raft.
+// Checks the invariants that every Raft must keep. Message contents and reads are not verified.
 #pragma once
 
 #include <fmt/format.h>

@@ -39,7 +39,7 @@ void UserRaftNode::on_request(const LightStep& step, const node::ClientRequest& 
 
 std::optional<std::string> UserRaftNode::describe_event(const raft::Event& event) const {
   if (const auto* cut = std::get_if<raft::LogTruncated>(&event)) {
-    return fmt::format("removes its entries from {} on", cut->from.value);
+    return fmt::format("truncates its log from entry {}", cut->from.value);
   }
   if (const auto* down = std::get_if<raft::SteppedDown>(&event)) {
     return fmt::format("steps down as leader of term {}", down->term.value);

@@ -20,7 +20,7 @@ class UserRaftNode final : public UserNode {
   void complete_view(StepView& seen) const override {
     seen.writes_pending = storage().synced_ticket() < storage().ticket();
   }
-  /// For the events whose usual phrase gives a reason.
+  /// Overrides event descriptions that state a cause, which is unknown for a user's Raft.
   [[nodiscard]] std::optional<std::string> describe_event(const raft::Event& event) const override;
 
  protected:

@@ -51,7 +51,7 @@ class UserRaftSystem final : public UserSystem {
     return "down_for_good of a Raft must be 0 or \"minority\"";
   }
 
-  // With the rules of Figure 2 alone, a node that is heard but hears nobody can stop a cluster.
+  // In basic Raft (Figure 2), a node that can send but not receive can block progress.
   [[nodiscard]] std::vector<LeftOut> draw_left_out(World& world) const override {
     using enum LastingFault;
     const stores::Survives survives = fault_model_of(world.options());
@@ -75,7 +75,7 @@ class UserRaftSystem final : public UserSystem {
 
   [[nodiscard]] SearchTuning tuning() const override {
     SearchTuning tuning = UserSystem::tuning();
-    // Without pre-votes, free timers fill the run with elections that nobody hears.
+    // Without pre-vote, unscripted timers fill the run with irrelevant elections.
     tuning.shrinks_timers = false;
     return tuning;
   }

@@ -8,8 +8,8 @@ namespace {
 
 class StoreCoverage final : public Coverage {
  public:
-  /// A state that a store names counts as code, alone and after the last other one. Any step counts
-  /// by the kinds of its input and its effects, together with the node's step before.
+  /// A reached() state counts as code coverage, both alone and paired with the previous one. Each
+  /// step also counts by its input and effect kinds, paired with the node's previous step.
   void observe(const World& world, const StepRecord& record, Reached& reached,
                Report& report) override {
     const StoreFront& store = front_of(world.host(record.node));

@@ -1,5 +1,4 @@
-// All that the simulator knows of a node of a user's store: its open requests, and what it has
-// said.
+// The externally visible state of a user's store node: pending requests and reported actions.
 #pragma once
 
 #include "sim/systems/light/registers.hpp"
@@ -27,18 +26,18 @@ struct StoreDeed {
   std::string value{};
 };
 
-/// Nothing: the bytes are no GET, SET or SET with IFEQ.
+/// Returns nullopt unless `command` is a GET, a SET or a SET with IFEQ.
 std::optional<stores::Request> store_request_in(Bytes command);
 
 struct StoreFront {
-  /// Returns the id of the request. Its last digit is the node's id, and the others count.
+  /// Returns the request's id: 10 times a counter, plus the node id.
   u64 add_request(NodeId self, Registers::Asker asker);
   void reply(const LightStep& step, u64 request, const stores::Result& result);
   void refuse(const LightStep& step, u64 request, NodeId other);
 
   u64 starts = 0;
   u64 requests = 0;
-  // A start resets the others.
+  // The members below are reset at each start.
   std::map<u64, Registers::Asker> askers{};
   std::string label{};
   stores::Fields fields{};

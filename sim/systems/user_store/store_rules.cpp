@@ -38,7 +38,7 @@ std::string client_operation(const History& history, OperationId id) {
       text_of(operation.returned_at));
 }
 
-/// In a shrunk schedule the times are often equal, so words give the order.
+/// Timestamps in a shrunk schedule are often equal, so "then" and "meanwhile" show the order.
 std::string unexplained(const History& history, std::span<const OperationId> named) {
   std::string sentence = "these operations are not linearizable: ";
   for (std::size_t at = 0; at < named.size(); ++at) {

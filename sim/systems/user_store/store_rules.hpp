@@ -1,4 +1,5 @@
-// Checks a user's store from outside: by what its nodes say, and by the history of its clients.
+// Black-box checks of a user's store: agree() calls and linearizability. Internal state is not
+// verified, so a bug that neither exposes goes unnoticed.
 #pragma once
 
 #include <map>
@@ -23,11 +24,11 @@ class StoreRules {
     Instant at;
     u64 event = 0;
   };
-  std::map<std::string, Said> agreed_;  // the first saying of each name
+  std::map<std::string, Said> agreed_;  // the first agree() call for each name
   StateCounts reached_;
 };
 
-/// The verdict also names the writes whose values its operations have seen.
+/// Checks linearizability. A short counterexample also lists the writes that it observed.
 LinearVerdict check_store_history(const History& history);
 Finding store_linearizability(const History& history, CheckedProperties& checked);
 

@@ -30,7 +30,7 @@ std::string result_text(const stores::Result& result) {
   return result.index() == 0 ? "null" : fmt::format("{}", std::get<bool>(result));
 }
 
-/// Empty: the result fits.
+/// Describes the expected result, or returns "" if `result` is valid for the operation.
 std::string_view result_wanted(stores::Operation operation, const stores::Result& result) {
   const bool is_truth = std::holds_alternative<bool>(result);
   if (operation == stores::Operation::read) return is_truth ? "a value or null" : "";
@@ -131,7 +131,7 @@ bool StoreServer::add_deed(Deed kind, std::string_view name, std::string_view va
     host_.object(fmt::format("writes or says more than {} MiB in one call", kSaidPerStepMax >> 20));
   }
   if (writing_.size() > kWritesInFlightMax) {
-    host_.object(fmt::format("has more than {} writes under way", kWritesInFlightMax));
+    host_.object(fmt::format("has more than {} writes in flight", kWritesInFlightMax));
   }
   if (!host_.takes_call()) return false;
   host_.note(word, name, value);

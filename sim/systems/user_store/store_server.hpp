@@ -1,5 +1,5 @@
-// Lets a node of a user's store run where a user's Raft runs. It is the node's stores::Host, and
-// builds named timers, named values and requests on a UserHost.
+// Adapts a user's store node to AnyServer. Implements stores::Host (named timers, named values and
+// requests) on top of UserHost.
 #pragma once
 
 #include <deque>
@@ -43,11 +43,11 @@ class StoreServer final : public AnyServer, private stores::Host {
   void show(std::string_view label, const stores::Fields& fields) override;
   void recovering(bool is_so) override;
 
-  /// False: the call has no effect.
+  /// Records an action. Returns false if the call must be ignored.
   bool add_deed(StoreDeed::Kind kind, std::string_view name, std::string_view value = {});
   /// Returns nullopt if the request has been answered already.
   std::optional<stores::Request> close_request(u64 id);
-  /// Follows each call of the node: it gets its messages to itself, and the earliest timer is set.
+  /// Runs after each callback: delivers the node's messages to itself and arms the earliest timer.
   void end_call();
 
   UserHost& host_;

@@ -70,7 +70,7 @@ class FinalOperation {
   std::vector<OperationId> asked_;
 };
 
-/// A node that recovers for ever would keep all crashes away.
+/// A node that never finishes recovering counts as down, which could suppress all further crashes.
 bool recovers_in_time(RunState& run, NodeId node, VirtualTime limit) {
   const World& world = run.world;
   while (world.is_up(node) && !world.is_left_out(node) && front_of(world.host(node)).recovers) {

@@ -1,4 +1,4 @@
-// The keys of a scenario as tables for readers, made from those of the parser.
+// Generates the reference tables of scenario keys from the parser's schema.
 #pragma once
 
 #include <string>
@@ -6,7 +6,7 @@
 
 namespace snowflk::sim::scenario {
 
-/// The name of a form in the tables and in the schema: "a starting state" gives "starting_state".
+/// The identifier of an object type: "a starting state" gives "starting_state".
 std::string definition_name(std::string_view form);
 
 /// What `snowflk help scenario` prints, in Markdown; ends in a newline.

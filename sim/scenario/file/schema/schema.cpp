@@ -15,7 +15,7 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-/// Forms by name, each once, in the order in which they are met.
+/// The schema's "$defs": object types by name, in order of first use.
 using Definitions = Json;
 
 Json schema_of(const ValueShape& shape, Definitions& definitions);
@@ -56,7 +56,7 @@ Json object_of(const Form& form, Definitions& definitions) {
 
 Json needs(std::string_view key) { return Json{{"required", Json::array({key})}}; }
 
-/// A step has at least one key and at most one verb, and a key stands only beside its verbs.
+/// A step has at least one key and at most one verb, and only the arguments that its verb takes.
 void restrict_step(Json& step) {
   Json verbs = Json::array();
   for (const VerbRow& row : verb_rows()) verbs.push_back(needs(row.key.name));
