@@ -191,9 +191,8 @@ const Form& scenario_form() {
       .keys = with_scope_keys({
           {"$schema", kText, "The path of docs/scenario.schema.json, for editors"},
           {"form", integer_shape(1, i64{kNewestForm}),
-           "The format version, which selects the node defaults. Write 2 for those of a server of "
-           "snowflk 0.2. In form "
-           "1, the nodes run snowflk 0.1 without snapshots or repair; 1 if left out"},
+           "The format version. Write 2 for the server defaults of snowflk 0.2. In form 1, the "
+           "nodes run snowflk 0.1 without snapshots or repair; 1 if left out"},
           {"story", kText, "What happens, in a sentence or two", true},
           {"nodes", integer_shape(1, 9), "The number of nodes; 3 if left out"},
           {"seed", integer_shape(0, INT64_MAX),
@@ -208,10 +207,10 @@ const Form& scenario_form() {
            "The version of the generator that draws a swarm; the newest if left out"},
           {"by_hand", kByHand, "The event kinds that the script schedules manually"},
           {"recorded", kBoolean,
-           "The script is a recorded schedule. After each step, automatically scheduled events run "
-           "at once. A step that finds nothing to act on is skipped"},
+           "The script is a recorded schedule. After each step, all unscripted events run at once. "
+           "A step that finds nothing to act on is skipped"},
           {"rest_after_steps", kBoolean,
-           "After each step, automatically scheduled events run at once: delays and disks take no "
+           "After each step, all unscripted events run at once: delays and disks take no "
            "time unless this file gives them some"},
           {"under_way", kBoolean,
            "The first disk operation that waits for \"finish\" is in flight: a crash may partly "
@@ -248,9 +247,8 @@ const Form& scenario_form() {
            "Events are ordered by random priorities, not by their times. Written by sim explore"},
           {"expect", form_shape(expectation_form()), "Expectations checked at the end of the run"},
           {"verdict", word_shape(kVerdictWords),
-           "How every run must end; pass if left out. Any other verdict makes the file a negative "
-           "test: "
-           "a run that ends otherwise fails"},
+           "How every run must end; pass if left out. Any other verdict makes a negative test: a "
+           "run that ends otherwise fails"},
           {"property", kText, "The property that every run must break, if the verdict is not pass"},
       })};
   return kForm;
