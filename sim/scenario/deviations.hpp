@@ -21,7 +21,7 @@ struct CrashPoint {
   NodeId node;
   bool before = false;  // crash before the effect rather than after it
   std::string effect;   // a disk operation, a message type or "reply"
-  u32 nth = 1;          // of its kind, in this event
+  u32 nth = 1;          // which effect of that kind within the event, from 1
   CrashKind crash = CrashKind::process;
   std::string keep = {};  // which unsynced data survives a power cut (Disk::choose)
   friend bool operator==(const CrashPoint&, const CrashPoint&) = default;
@@ -29,7 +29,7 @@ struct CrashPoint {
 
 /// Reseeds the random number generators in the middle of a run.
 struct ForkPoint {
-  u64 event = 0;  // so many events come before the fork
+  u64 event = 0;  // the number of events before the fork
   u64 seed = 0;
   u32 fault_at = 0;  // injects a random fault at this node; 0 for none
   friend bool operator==(const ForkPoint&, const ForkPoint&) = default;
@@ -37,7 +37,7 @@ struct ForkPoint {
 
 struct Deviations {
   std::optional<CrashPoint> crash_point;
-  std::vector<ForkPoint> forks;  // by ascending events
+  std::vector<ForkPoint> forks;  // sorted by event number
   std::optional<PriorityOptions> priorities;
 };
 
@@ -47,7 +47,7 @@ std::expected<Deviations, ParseError> parse_deviations(const Value& file);
 /// The trap that causes the crash. It must be armed right before the event of the crash point.
 Trap trap_of(const CrashPoint& point);
 
-/// As members of a scenario file's object: `"crash_point": {...}`.
+/// Each overload serializes one top-level member of a scenario, such as `"crash_point": {...}`.
 std::string write(const CrashPoint& point);
 std::string write(const std::vector<ForkPoint>& forks);
 std::string write(const PriorityOptions& priorities);

@@ -41,8 +41,8 @@ struct Scenario {
   std::vector<Step> script;
   Deviations deviations;
   std::vector<Claim> expect;
-  std::optional<ViolationKind> verdict;  // how every run must end; nothing: it must pass
-  std::string property;                  // the property that it must break then; empty: any
+  std::optional<ViolationKind> verdict;  // the expected violation; nullopt: must pass
+  std::string property;                  // the property expected to fail; empty for any
   Value file;                            // the validated JSON, read by options_of()
   u64 hash = 0;                          // of the file's bytes
 
@@ -56,20 +56,19 @@ inline u32 form_of(const Scenario& scenario) {
   return number_member<u32>(scenario.file, "form", 1);
 }
 
-/// Reads a scenario from any bytes, or returns the first error in them.
+/// Parses and validates untrusted input. Returns the scenario or the first error.
 std::expected<Scenario, ParseError> parse(std::string_view bytes,
                                           const machine::Type& type = kv::key_value_type(),
                                           const AnyProtocol* user_code = nullptr);
 
-/// The defaults of a scenario that is no swarm: no faults, and no clients unless the file has a
-/// workload.
+/// The defaults without "swarm": no faults, and no clients unless the file has a workload.
 WorldOptions quiet_options(const Scenario& scenario);
 
 /// The options that `seed` generates for a swarm. Since format version 2, no node starts on a
 /// release older than the format's default.
 WorldOptions drawn_options(const Scenario& scenario, u64 seed);
 
-/// `base`, changed where the file sets options. `base` is quiet_options() or drawn_options().
+/// Applies the file's settings to `base`, which is quiet_options() or drawn_options().
 WorldOptions options_of(const Scenario& scenario, WorldOptions base);
 
 }  // namespace snowflk::sim::scenario

@@ -15,7 +15,7 @@ namespace snowflk::sim::scenario {
 
 /// The verbs of a script. Each has a row in verbs_*.cpp: what it does, and which keys it takes.
 enum class Verb : u8 {
-  none,  // a note, or time that passes
+  none,  // only a note or a delay
   run,
   until,
   expect,
@@ -127,7 +127,7 @@ struct Step {
   Duration after;          // the delay before the step
   VirtualTime not_before;  // the recorded time; only in memory, a file has `after` instead
   std::string note;
-  std::string path;  // $.script[3]
+  std::string path;  // JSON path, such as $.script[3]
   u32 line = 0;
 
  private:

@@ -11,12 +11,12 @@
 
 namespace snowflk::sim::scenario {
 
-/// run, chaos
+/// Arguments of "run" and "chaos".
 struct IntervalArgs {
   Duration interval = {};
 };
 
-/// until, expect
+/// Arguments of "until" and "expect".
 struct ConditionArgs {
   std::vector<Claim> claims = {};
   std::string keyword = {};  // one of kConditionWords, instead of expectations
@@ -32,7 +32,7 @@ struct RedrawArgs {
   u64 seed = 0;
 };
 
-/// propose, call, change, transfer, give_up
+/// Arguments of "propose", "call", "change", "transfer" and "give_up".
 struct RequestArgs {
   std::vector<std::string> command = {};
   std::string name = {};  // later steps refer to the request by it
@@ -46,7 +46,7 @@ struct RequestArgs {
   }
 };
 
-/// deliver, drop, duplicate, hold, intercept, release
+/// Arguments of "deliver", "drop", "duplicate", "hold", "intercept" and "release".
 struct MessageArgs {
   // Which messages match.
   std::string type = {};
@@ -61,7 +61,7 @@ struct MessageArgs {
   bool newest = false;
   bool all = false;
   u64 frame = 0;    // only in memory: frame_hash() of the recorded message
-  u64 ordinal = 0;  // the fallback for `frame`: its number among those of its type on its link
+  u64 ordinal = 0;  // fallback for `frame`: sequence number per message type and link
 
   // How they are corrupted.
   std::optional<u64> flipped_bit = {};
@@ -72,7 +72,7 @@ struct HealArgs {
   std::string order = {};
 };
 
-/// crash, power_cut, upgrade
+/// Arguments of "crash", "power_cut" and "upgrade".
 struct CrashArgs {
   std::string trigger = {};  // such as "before sync"; empty: crash now
   std::string unsynced = {};
@@ -104,7 +104,7 @@ struct WakeArgs {
 
 inline constexpr i64 kNanosecondsPerMs = milliseconds(1).value;
 
-/// drift, jump, advance
+/// Arguments of "drift", "jump" and "advance".
 struct ClockArgs {
   i64 drift_ppm = 0;
   i64 jump_ms = 0;
@@ -140,7 +140,7 @@ struct DamageArgs {
   u64 length = 0;
   bool once = false;
 
-  // The other page of a misdirected read or write.
+  // The disk page that a misdirected read or write hits instead.
   std::string other_file = {};
   u64 other_entry = 0;
   u64 other_offset = 0;

@@ -40,7 +40,7 @@ struct Survives {
   std::uint32_t drift_ppm = 50'000;
   /// The maximum message delay, which also rules out pauses. 0: unbounded.
   std::chrono::nanoseconds delay{};
-  /// How soon it must serve clients after the faults stop. The default grows with the time scale.
+  /// How soon clients must be served after the faults stop. The default grows with the time scale.
   std::chrono::nanoseconds served_within = std::chrono::seconds{10};
 };
 
@@ -62,7 +62,7 @@ struct Entry {
 /// A server's durable state, passed to its constructor at each start.
 struct Stored {
   std::uint64_t term = 0;
-  std::uint32_t vote = 0;    // for whom it voted in that term; 0: nobody
+  std::uint32_t vote = 0;    // votedFor in that term; 0 for none
   std::vector<Entry> log{};  // log[0] has the index 1
 };
 
@@ -71,7 +71,7 @@ struct Status {
   Role role = Role::follower;
   std::uint64_t term = 0;
   std::uint32_t vote = 0;
-  std::uint64_t last_index = 0;  // of its log; 0: the log is empty
+  std::uint64_t last_index = 0;  // the last log index; 0 if the log is empty
   std::uint64_t commit_index = 0;
   std::uint32_t leader = 0;  // the known leader, for stories and HTML reports; 0 if not reported
 };
@@ -84,7 +84,7 @@ struct Progress {
 
 using stores::Survives;
 
-/// These stay the same during a run.
+/// A server's configuration, constant during a run.
 struct Settings {
   std::uint32_t id = 0;     // of this server
   std::uint32_t nodes = 0;  // The servers have the ids 1 to `nodes`, and all of them vote.
@@ -93,16 +93,18 @@ struct Settings {
   Time heartbeat_interval{};
 };
 
-/// The simulated machine of one server, which it outlives. Not thread-safe. An invalid argument
-/// does not throw: it fails the run as a violation of `interface`.
+/// The simulated machine of one server. It outlives the server object. Not thread-safe: use it only
+/// from the server's constructor and callbacks. An invalid argument does not throw: it fails the
+/// run as a violation of `interface`, as do more than 100,000 sends and writes in one callback.
 class Host {
  public:
   Host& operator=(const Host&) = delete;
 
+  /// Returns this server's id, the cluster size and the timeouts.
   [[nodiscard]] virtual const Settings& settings() const = 0;
-  /// No time passes during a call. The clocks of two servers differ in origin and rate.
+  /// Returns monotonic time, constant during a callback. Servers' clocks differ in origin and rate.
   [[nodiscard]] virtual Time now() const = 0;
-  /// A number below `bound`, which must not be 0.
+  /// Returns a seeded random number in [0, bound). `bound` must not be 0.
   virtual std::uint64_t random(std::uint64_t bound) = 0;
   /// Returns a random election timeout within the configured range.
   Time election_timeout() {
@@ -114,8 +116,9 @@ class Host {
   /// replaces the previous deadline. Time::max() cancels it.
   virtual void wake_at(Time deadline) = 0;
 
-  /// `to` is another server, and `name` one of the class's `messages`. The message may be lost,
-  /// delayed, reordered or duplicated, but its bytes never change.
+  /// Sends a message. `to` must be another server, and `name` one of the class's `messages`. The
+  /// message may be lost, delayed, reordered or duplicated, but is never corrupted. One callback
+  /// may send at most 64 MiB.
   virtual void send(std::uint32_t to, std::string_view name, std::string_view bytes) = 0;
 
   /// Synchronous writes: durable on return. `entries` replace the log from index `first`, which
@@ -151,13 +154,14 @@ concept Protocol = requires(Raft& raft, const Raft& seen, protocol::Host& host,
   Raft(host, stored);
   raft.on_message(host, from, name, bytes);
   raft.on_timeout(host);
-  raft.on_proposal(host, bytes);  // Only a server that says that it leads gets one.
+  raft.on_proposal(host, bytes);  // Called only while status() reports the leader role.
   { seen.status() } -> std::convertible_to<protocol::Status>;
   { seen.entry(index) } -> std::convertible_to<protocol::Entry>;  // 1 <= index <= last_index
 };
 
 // ---- Type-erased interface used by the library ----
 
+/// Forwards each call to the user's Raft; see the `Protocol` concept.
 class AnyServer {
  public:
   AnyServer() = default;
@@ -172,7 +176,7 @@ class AnyServer {
   virtual bool on_written(protocol::Host& host, std::uint64_t number) = 0;
   [[nodiscard]] virtual protocol::Status status() const = 0;
   virtual void read_entry(std::uint64_t index, protocol::Entry& into) const = 0;
-  /// Null: the class is not copyable.
+  /// Returns null if the class is not copyable.
   [[nodiscard]] virtual std::unique_ptr<AnyServer> copy() const = 0;
   /// For an external program: its output during the last call, and whether its process is gone.
   [[nodiscard]] virtual std::string_view printed() const { return {}; }
@@ -196,7 +200,7 @@ struct AnyProtocol {
   std::string command{};
   void (*renew)() = nullptr;        // Servers that start later get a new process.
   const AnyStore* store = nullptr;  // Null for a Raft. A store (store_node.hpp) has no `start`.
-  const stores::Survives* survives = nullptr;  // of a Raft; null if it declares no fault model
+  const stores::Survives* survives = nullptr;  // a Raft's fault model, or null
   void (*isolate)(bool) = nullptr;  // If true, the next few nodes each start in a new process.
 };
 

@@ -18,8 +18,8 @@
 
 namespace snowflk {
 
-/// Clusters of one to eight nodes, with clients and with faults of networks, disks, clocks and
-/// processes. A world shrinks to fewer clients and operations, to rare faults, and then to none.
+/// Generates clusters of one to eight nodes, with clients and network, disk, clock and process
+/// faults. A world shrinks to fewer clients and operations, to rare faults, and then to none.
 inline rc::Gen<SimWorld> worlds() {
   // Ignore RapidCheck's size parameter, so that even the first case uses the full range.
   const auto between = [](std::uint64_t low, std::uint64_t high) {
@@ -33,8 +33,9 @@ inline rc::Gen<SimWorld> worlds() {
   });
 }
 
-/// Fails the running case unless `property` holds after each event of `world`, as watch() runs it.
-/// `State`: what the nodes replicate, if that is not the key-value store; or a Raft of yours.
+/// Runs `world` with watch(), and fails the current RapidCheck case unless `property` holds after
+/// each event. `State` is your state machine or Raft class, or void for the key-value store. This
+/// calls fork(); see testing.hpp for the restrictions on threads.
 ///
 /// The property runs in a child process, on copies of the variables that it captures. A failure is
 /// saved in `options.failures`, or else in snowflk-failures/FILE-LINE, and a command that shows it

@@ -24,25 +24,27 @@ struct Request {
   std::uint64_t id = 0;  // unique across all nodes of the run
   Operation operation = Operation::read;
   std::string key{};
-  std::string value{};     // of a write or a cas
+  std::string value{};     // the new value of a write or a compare-and-swap (cas)
   std::string expected{};  // A cas writes only if the key has this value.
 };
 
-/// A read gives the value, or nothing for a missing key. A write gives true. A cas gives whether it
-/// has written.
+/// The result of a request. A read returns the value, or std::monostate for a missing key. A write
+/// returns true. A cas returns whether it succeeded.
 using Result = std::variant<std::monostate, bool, std::string>;
 
+/// Passed to the node's constructor at each start.
 struct Start {
   std::uint32_t id = 0;
   std::uint32_t nodes = 0;  // The ids are 1 to `nodes`.
   bool restarted = false;
-  std::map<std::string, std::string> stored{};  // what is durable
+  std::map<std::string, std::string> stored{};  // the durable values, by name
 };
 
 using Fields = std::vector<std::pair<std::string, std::string>>;
 
-/// The simulated machine of one node, which it outlives. Not thread-safe. An invalid argument does
-/// not throw: it fails the run as a violation of `interface`.
+/// The simulated machine of one node. It outlives the node object. Not thread-safe: use it only
+/// from the node's constructor and callbacks. An invalid argument, such as a name longer than 200
+/// bytes, does not throw: it fails the run as a violation of `interface`.
 class Host {
  public:
   Host(const Host&) = delete;
@@ -50,20 +52,23 @@ class Host {
 
   /// Monotonic time, constant during a callback. The nodes' clocks differ in origin and rate.
   [[nodiscard]] virtual Time now() const = 0;
-  /// A number below `bound`, which must not be 0.
+  /// Returns a seeded random number in [0, bound). `bound` must not be 0.
   virtual std::uint64_t random(std::uint64_t bound) = 0;
-  /// `name` is one of the class's `messages`. A message to itself arrives right after this call.
+  /// Sends a message. `to` must be a node id, and `name` one of the class's `messages`. A message
+  /// to the node itself is delivered as soon as the current callback returns.
   virtual void send(std::uint32_t to, std::string_view name, std::string_view bytes) = 0;
-  /// Schedules one on_timer() call, replacing any timer of the same name.
+  /// Schedules one on_timer() call, replacing any timer of the same name. At most 1,000 timers may
+  /// be pending.
   virtual void set_timer(std::string_view name, Time after) = 0;
+  /// Cancels the named timer. Does nothing if it is not pending.
   virtual void cancel_timer(std::string_view name) = 0;
   /// Asynchronous atomic writes, which become durable in call order. Each returns a sequence number
   /// (from 1 at each start) that on_written() receives.
   virtual std::uint64_t write(std::string_view name, std::string_view value) = 0;
   virtual std::uint64_t remove(std::string_view name) = 0;
 
-  /// Replies to a request that this node received. A second reply, or one after a restart, is
-  /// ignored.
+  /// Replies to a request that this node received. `result` must suit the operation (see Result). A
+  /// second reply, or one after a restart, is ignored.
   virtual void reply(std::uint64_t request, const Result& result) = 0;
   /// Fails the request: it must never take effect. Redirects the client to `other` (0: any node).
   virtual void not_done(std::uint64_t request, std::uint32_t other) = 0;
@@ -71,13 +76,14 @@ class Host {
   /// Asserts that all calls with this name, on any node, pass the same value (property
   /// `agreement`).
   virtual void agree(std::string_view name, std::string_view value) = 0;
-  /// Ends the run with the property `assertion`.
+  /// Fails the run as a violation of `assertion`, with `text` as the message. The call returns.
   virtual void fail(std::string_view text) = 0;
-  /// Records a coverage point. These guide hunts and trigger targeted faults.
+  /// Records a coverage point, which guides hunts and triggers targeted faults. A run may use at
+  /// most 200 distinct names.
   virtual void reached(std::string_view name) = 0;
-  /// Sets the label and fields that stories and HTML reports display for this node.
+  /// Sets the label and up to 10 fields that stories and HTML reports display for this node.
   virtual void show(std::string_view label, const Fields& fields) = 0;
-  /// While a node recovers, it counts as down for Survives::down.
+  /// Reports whether the node is recovering. A recovering node counts towards Survives::down.
   virtual void recovering(bool is_so) = 0;
 
  protected:

@@ -4,9 +4,10 @@
 //     REQUIRE(snowflk::simulate<Bank>({.seeds = {1, 200}}));
 //   }
 //
-// Worlds run in child processes. So a failed assertion, a crash or an endless command is a result,
-// and what your code changes in memory there is lost. These functions set no signal handler in the
-// calling process, and print nothing but warnings.
+// Each world (a simulated cluster with its faults and seed) runs in a child process. A failed
+// assertion, a crash or a hang is therefore reported in the SimResult, as are invalid options, and
+// your code's changes to memory are not visible to the caller. These functions install no signal
+// handler in the calling process, and print only warnings.
 //
 // Every callback may use the assertions of Catch2, GoogleTest and RapidCheck. Include the framework
 // before this header: then the first failure ends its world, is shrunk, and fails the test. If a
@@ -45,7 +46,7 @@ namespace snowflk {
 struct SimOptions {
   struct Seeds {
     std::uint64_t first = 1;
-    std::uint64_t last = 100;  // included
+    std::uint64_t last = 100;  // inclusive
   };
   /// simulate() runs one world per seed and stops at the first failure.
   Seeds seeds = {};
@@ -66,7 +67,7 @@ struct SimOptions {
 };
 
 struct SimResult {
-  /// How often clients got an answer to a command, in all worlds that passed.
+  /// The reply counts of one command, summed over all passing worlds.
   struct Command {
     std::string name;
     std::uint64_t answered = 0;
@@ -79,21 +80,21 @@ struct SimResult {
   std::string verdict;
   std::string property;      // the violated property, such as "invariant"
   std::string sentence;      // the failure message
-  std::uint64_t seed = 0;    // of the world that failed
-  std::uint64_t worlds = 0;  // how many have passed
+  std::uint64_t seed = 0;    // the seed of the failing world
+  std::uint64_t worlds = 0;  // the number of worlds that passed
   std::vector<Command> commands;
 
   // Set only on failure:
   std::string scenario;       // the shrunk scenario JSON, for replay()
   std::string page;           // the HTML report
-  std::string scenario_file;  // where they were written; see SimOptions::failures
+  std::string scenario_file;  // the saved files; see SimOptions::failures
   std::string page_file;
   std::string remark;  // why shrinking was skipped, or why the report or a file is missing
 
   std::string evidence;  // of a pass: the operations that were answered and the faults injected
   std::vector<std::string> warnings;  // about weak test coverage; also printed to standard error
 
-  /// Whether it passed.
+  /// Returns true if the verdict is "pass".
   explicit operator bool() const { return verdict == "pass"; }
 };
 /// Prints the verdict, the message, and the scenario or its path.
@@ -103,10 +104,12 @@ std::ostream& operator<<(std::ostream& out, const SimResult& result);
 struct SimWorld {
   std::string scenario;  // the text of a scenario file
 };
+/// Prints the world's scenario.
 std::ostream& operator<<(std::ostream& out, const SimWorld& world);
 
-/// The world whose options `choose(low, high)` decides, one by one. Lower numbers give a smaller
-/// world. This is for generators, such as that of rapidcheck.hpp.
+/// Builds a world, calling `choose(low, high)` for each option to get a number in that inclusive
+/// range. Lower numbers give a smaller world. Intended for generators such as that of
+/// rapidcheck.hpp.
 SimWorld choose_world(std::uint64_t seed,
                       const std::function<std::uint64_t(std::uint64_t, std::uint64_t)>& choose);
 
@@ -115,9 +118,9 @@ SimWorld choose_world(std::uint64_t seed,
 SimWorld choose_current_world(
     std::uint64_t seed, const std::function<std::uint64_t(std::uint64_t, std::uint64_t)>& choose);
 
-/// A cluster after one event. All of it is borrowed until the property returns.
+/// The cluster's state after one event. Valid only until the property returns.
 struct RunView {
-  /// A node is `down` until it has read its directory, and while it takes no part in Raft.
+  /// A node is `down` until it has recovered from disk, and whenever it is not running Raft.
   enum class Role : std::uint8_t { down, follower, pre_candidate, candidate, leader };
 
   /// A node's log. Its indexes begin at 1.
@@ -127,6 +130,7 @@ struct RunView {
     Log(const Log&) = delete;
     Log& operator=(const Log&) = delete;
     virtual ~Log() = default;
+    /// Returns the index of the last entry, or 0 if the log is empty.
     [[nodiscard]] virtual std::uint64_t last_index() const = 0;
     /// The entry's term, even if it was compacted; 0 if the log has no such index.
     [[nodiscard]] virtual std::uint64_t term_at(std::uint64_t index) const = 0;
@@ -134,12 +138,12 @@ struct RunView {
     [[nodiscard]] virtual std::string text_at(std::uint64_t index) const = 0;
   };
 
-  /// Of a node that is down, only `id` is known: the numbers are 0, and the log is empty.
+  /// One node's state. If the node is down, all numbers except `id` are 0 and the log is empty.
   struct Node {
     std::uint32_t id = 0;  // from 1
     Role role = Role::down;
     std::uint64_t term = 0;
-    std::uint32_t vote = 0;  // for whom it voted in that term; 0: nobody
+    std::uint32_t vote = 0;  // votedFor in that term; 0 for none
     std::uint64_t commit_index = 0;
     std::uint64_t applied_index = 0;
     std::uint64_t state_digest = 0;       // equal on nodes that have applied the same entries
@@ -147,7 +151,8 @@ struct RunView {
     const AnyMachine* machine = nullptr;  // the user-defined state machine, if any
 
     [[nodiscard]] bool leads() const { return role == Role::leader; }
-    /// Its state at `applied_index`. Null if it is down, or replicates no struct of this type.
+    /// Returns the state machine at `applied_index`, or null if the node is down or `State` is not
+    /// the replicated type.
     template <class State>
     [[nodiscard]] const State* state() const {
       return machine == nullptr ? nullptr : machine->as<State>();
@@ -159,18 +164,19 @@ struct RunView {
   std::span<const Node> nodes;      // by id - 1
 };
 
-/// Is called after each event of a run, in a child process. It throws or fails an assertion if it
-/// does not hold.
+/// A property to check after each event, in a child process. It signals a violation by throwing or
+/// by failing an assertion.
 using SimProperty = std::function<void(const RunView&)>;
 
-// The functions for a type that is known only at run time. The templates below call them.
+// Type-erased overloads, called by the templates below.
 SimResult simulate(const AnyType& type, const SimOptions& options);
 SimResult replay(const AnyType& type, const std::string& file, const SimOptions& options);
 /// `type`: null for the key-value store.
 SimResult watch(const AnyType* type, const SimWorld& world, const SimProperty& property,
                 const SimOptions& options);
 
-/// Runs worlds of the type with all checks, and shrinks the first that fails.
+/// Runs one world per seed with all checkers, replicating `State`. Returns a pass, or the first
+/// failure after shrinking it.
 template <class State>
 [[nodiscard]] SimResult simulate(const SimOptions& options = {}) {
   return simulate(type_of<State>(), options);

@@ -18,18 +18,18 @@ namespace snowflk::sim::scenario {
 /// What a node is doing when a fault hits it. Several phases can apply at once. A cluster-wide
 /// fault counts for the phases of all nodes.
 enum class LedgerPhase : u8 {
-  election,     // it stands for election, or there is no leader
-  replication,  // it leads, and has entries that are not committed
+  election,     // campaigning, or the cluster has no leader
+  replication,  // leading, with uncommitted entries
   commit,       // its commit index is lower than the leader's
   apply,        // it has not applied all entries up to its commit index
-  durability,   // its disk has writes or syncs of the log to do
-  rotation,     // its disk makes or removes files
-  recovery,     // it reads its directory
+  durability,   // log writes or syncs are pending
+  rotation,     // creating or removing files
+  recovery,     // recovering from disk
   reads,        // a client waits for a read
-  snapshot,     // it is taking a snapshot
-  merge,        // it merges files
-  install,      // it sends, receives or installs a snapshot
-  repair,       // it repairs damage
+  snapshot,     // taking a snapshot
+  merge,        // merging Bitcask files
+  install,      // sending, receiving or installing a snapshot
+  repair,       // repairing corruption
   rest,         // idle
 };
 inline constexpr std::size_t kLedgerPhases = static_cast<std::size_t>(LedgerPhase::rest) + 1;
@@ -55,21 +55,21 @@ class Ledger final : public Watcher {
 
   LedgerCounts counts_;
   MarkNotes marks_;
-  FiredFaults counted_{};                           // what links and disks have counted so far
+  FiredFaults counted_{};                           // fault counters as of the previous event
   std::vector<std::bitset<kLedgerPhases>> before_;  // by node: its phases after its last event
-  std::vector<bool> reading_;                       // by client
+  std::vector<bool> reading_;                       // per client: whether a read is pending
 };
 
 /// The coverage gaps: reachable fault and phase pairs that never occurred ("wipe x reads"), and
 /// coverage points that were never true or never false.
 std::vector<std::string> never_hit(const LedgerCounts& counts);
-/// How many pairs never_hit() looks at.
+/// The number of fault and phase pairs that never_hit() expects.
 std::size_t expected_pairs();
 /// `ledger_ways` lists every case that never_hit() can return, and `ledger_row` their hit counts in
 /// the same order. A coverage point outcome counts at most once.
 std::vector<std::string> ledger_ways();
 std::vector<u64> ledger_row(const LedgerCounts& counts);
-/// {"seeds":..,"pairs":{"loss":{"election":..}},"marks":..,"never":["..."]}, and a newline.
+/// Formats the counts as a JSON line with the keys "seeds", "pairs", "marks" and "never".
 std::string ledger_json(const LedgerCounts& counts, u64 seeds);
 
 }  // namespace snowflk::sim::scenario

@@ -43,7 +43,7 @@ MarkNotes::MarkNotes() : ways_(all_marks().size()) {
   set_mark_handler(note);
 }
 
-// The handler stays installed, but notes nothing any more.
+// The handler stays installed, but stops recording.
 MarkNotes::~MarkNotes() { noted = nullptr; }
 
 std::vector<std::string> ways_never_gone(const MarkWays& ways) {

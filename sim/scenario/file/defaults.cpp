@@ -25,7 +25,7 @@ bool needs_newer_release(const Step& step, const machine::Type& type) {
          replica.machine().older_form(command, kOldestMinor).empty();
 }
 
-/// The group and the key of an option that needs a newer release; empty: there is none.
+/// Returns the group and key of an option that needs a newer release, or empty strings.
 std::pair<std::string, std::string> newer_option(const WorldOptions& options) {
   if (options.workload.keyspace_ppm != 0) return {"workload", "keyspace"};
   if (options.workload.session_ppm != 0) return {"workload", "session"};
@@ -43,7 +43,7 @@ NodeTimes node_defaults(u32 form) {
   NodeTimes node;
   pin_bounds(node);
   if (form == 1) return node;
-  // These are the defaults of a server of snowflk 0.2. They stay when the server's change.
+  // The server defaults of snowflk 0.2, frozen here so that existing scenarios keep their meaning.
   // Segments, batches and the cache stay small: with a server's 64 MiB, no short run would take a
   // snapshot, and a run with crashes would take seven times as long.
   use_features_of("0.2", node);

@@ -23,7 +23,7 @@ NodeTimes node_defaults(const Scenario& scenario);
 /// run saves mean the same to later builds.
 std::string with_pinned_release(std::string_view text, const Scenario& scenario);
 
-/// Whether the nodes run an older release only because the file names neither a form nor a release.
+/// Whether the nodes default to an old release because the file sets neither "form" nor "release".
 bool is_old_by_default(const Scenario& scenario);
 /// The hint to print when `is_old_by_default` holds.
 std::string advice_on_form();

@@ -24,7 +24,7 @@ namespace {
 
 template <class Member>
 constexpr ValueShape shape_of(std::string_view field) {
-  // The limits of invalid(), so that the schema has them too.
+  // Repeats the ranges that invalid() enforces, so that the JSON Schema includes them.
   if (field == "clients") return integer_shape(0, 64);
   if (field == "keys") return integer_shape(1, 100'000);
   if (field == "pipeline") return integer_shape(1, 1000);
@@ -97,7 +97,7 @@ const Form& start_form() {
   static const Form kForm{
       .name = "a starting state",
       .keys = {
-          {"term", kNumber, "The current term; the term of the last entry if left out"},
+          {"term", kNumber, "The current term; the term of the last entry by default"},
           {"vote", kVoter, "The node that it voted for in that term; 0: none"},
           {"log", kTerms,
            "The terms of its entries from index 1 on; each entry sets key x to its own index"},
@@ -107,9 +107,9 @@ const Form& start_form() {
           {"learners", kNodeList,
            "Entry 1 is a configuration in which these nodes are learners, and all others voters"},
           {"commit", kNumber,
-           "Its commit index; if left out, that of \"snapshot\", 1 with \"learners\", or 0"},
+           "Its commit index; by default that of \"snapshot\", 1 with \"learners\", or 0"},
           {"snapshot", kTerm,
-           "The entries up to this one have left the log, and a snapshot has all committed ones. "
+           "The log is compacted up to this index, and a snapshot covers all committed entries. "
            "This needs node.compacts_on_request"}}};
   return kForm;
 }
@@ -120,12 +120,12 @@ const Form& crash_point_form() {
       .keys = {
           {"event", kTerm, "The number of the event that has the effect", true},
           {"node", integer_shape(1, 9), "The node that has the effect", true},
-          {"at", word_shape(moment_words()), "The crash comes right before or after this effect",
+          {"at", word_shape(moment_words()), "The node crashes right before or after this effect",
            true},
-          {"nth", kTerm, "Which effect of this kind in the event: 1 is the first; 1 if left out"},
+          {"nth", kTerm, "Which effect of this kind in the event: 1 is the first; 1 by default"},
           {"keep", kDigits,
-           "The power is cut, and this is left of unsynced data, as beside \"power_cut\"; if "
-           "left out, only the process ends"}}};
+           "Cuts the power and selects the unsynced data that survives, as in a \"power_cut\" "
+           "step; by default only the process crashes"}}};
   return kForm;
 }
 
@@ -136,7 +136,7 @@ const Form& fork_form() {
       .keys = {{"event", kNumber, "The fork comes after this many events", true},
                {"seed", kNumber, "The new random seed", true},
                {"fault_at", integer_shape(1, 9),
-                "A random fault is then aimed at this node, if the world has it"}}};
+                "A random fault then targets this node, if it exists"}}};
   return kForm;
 }
 
@@ -148,7 +148,7 @@ const Form& priorities_form() {
            "One more than the number of times that a priority changes", true},
           {"steps", kTerm, "How many events, from the first on, are ordered by priorities", true},
           {"window", kDuration,
-           "An event may overtake the first one that waits if it is due at most this much later",
+           "An event may overtake the earliest pending event if it is due at most this much later",
            true}}};
   return kForm;
 }
@@ -161,12 +161,12 @@ std::vector<Key> with_scope_keys(std::vector<Key> keys) {
       {"nodes_max", integer_shape(1, 9),
        "The largest cluster that a swarm generates in protocol mode"},
       {"stage", word_shape(kStageWords),
-       "How much a user's Raft must be able to do; everything if left out"},
+       "Which implementation stage of a user's Raft to test; everything by default"},
       {"waive", ValueShape{.kind = Kind::list, .element = &kText},
        "Ignore violations of these properties in a user's Raft"},
       {"time_scale", kDuration,
        "The longest timeout of a user's nodes. The durations that a swarm draws and the waits of "
-       "liveness checks are scaled to it; durations in this file are not. 150ms if left out"},
+       "liveness checks are scaled to it; durations in this file are not. 150ms by default"},
       {"few_answers", kBoolean,
        "The faults are meant to keep clients from getting answers, so that is no reason for a "
        "warning or an inconclusive result"},
@@ -175,7 +175,8 @@ std::vector<Key> with_scope_keys(std::vector<Key> keys) {
       std::ranges::find(keys, "story", &Key::name),
       Key{"release", word_shape(kReleaseChoices),
           "The nodes run this release with its server's defaults, but with small segments and "
-          "caches. Write current for the release of this build. If left out, the form decides"});
+          "caches. Write current for the release of this build. By default, the format version "
+          "decides"});
   keys.insert(std::ranges::find(keys, "by_hand", &Key::name), scope.begin(), scope.end());
   return keys;
 }
@@ -192,19 +193,20 @@ const Form& scenario_form() {
           {"$schema", kText, "The path of docs/scenario.schema.json, for editors"},
           {"form", integer_shape(1, i64{kNewestForm}),
            "The format version. Write 2 for the server defaults of snowflk 0.2. In form 1, the "
-           "nodes run snowflk 0.1 without snapshots or repair; 1 if left out"},
+           "nodes run snowflk 0.1 without snapshots or repair; 1 by default"},
           {"story", kText, "What happens, in a sentence or two", true},
-          {"nodes", integer_shape(1, 9), "The number of nodes; 3 if left out"},
+          {"nodes", integer_shape(1, 9), "The number of nodes; 3 by default"},
           {"seed", integer_shape(0, INT64_MAX),
-           "The seed when the command line gives none; 1 if left out"},
-          {"swarm", kBoolean, "The seed draws all options that this file does not set"},
+           "The seed when the command line gives none; 1 by default"},
+          {"swarm", kBoolean, "Generates from the seed all options that this file does not set"},
           {"mode", word_shape(kModeNames),
-           "What a swarm draws: few and mild faults in small clusters (lite); all faults that a "
+           "What a swarm generates: few and mild faults in small clusters (lite); all faults that "
+           "a "
            "cluster must recover from (swarm); or more than that, where only safety is checked "
-           "(beyond). With protocol, the nodes run Raft alone, also without a swarm. swarm if left "
-           "out"},
+           "(beyond). With protocol, the nodes run Raft alone, also without a swarm. The default "
+           "is swarm"},
           {"generator", integer_shape(1, i64{kGeneratorVersion}),
-           "The version of the generator that draws a swarm; the newest if left out"},
+           "The version of the generator that draws a swarm; the newest by default"},
           {"by_hand", kByHand, "The event kinds that the script schedules manually"},
           {"recorded", kBoolean,
            "The script is a recorded schedule. After each step, all unscripted events run at once. "
@@ -216,20 +218,20 @@ const Form& scenario_form() {
            "The first disk operation that waits for \"finish\" is in flight: a crash may partly "
            "apply it"},
           {"duration", kDuration,
-           "How long faults and clients last, or longer if the script takes longer. If left out: "
+           "How long faults and clients last, or longer if the script takes longer. By default: "
            "as long as the script; 10 s without a script"},
           {"heal", kBoolean,
-           "In the end all faults stop, and the cluster must converge; true if left out"},
-          {"converge_within", kDuration, "How long it may take to converge", false,
-           snowflk::print(WorldOptions{}.converge_within)},
+           "In the end all faults stop, and the cluster must converge; true by default"},
+          {"converge_within", kDuration, "The time limit for convergence after the faults stop",
+           false, snowflk::print(WorldOptions{}.converge_within)},
           {"network", options_shape<NetworkOptions>(), "Delays and faults of the network"},
-          {"disk", options_shape<DiskOptions>(), "Times and faults of the disks"},
+          {"disk", options_shape<DiskOptions>(), "Disk latencies and faults"},
           {"clock", options_shape(clock_defaults(kNewestForm), clock_defaults(1)),
-           "How wrong the nodes' clocks are"},
+           "Clock drift and offset"},
           {"faults", options_shape<FaultOptions>(),
            "Random faults: mean intervals, where 0s means never"},
           {"workload", options_shape<WorkloadOptions>(),
-           "The random client workload; there are no clients if left out"},
+           "The random client workload; there are no clients by default"},
           {"node", options_shape(node_defaults(kNewestForm), node_defaults(1)),
            "The options of the nodes"},
           {"start", ValueShape{.kind = Kind::by_node, .element = &kStartShape},
@@ -237,7 +239,7 @@ const Form& scenario_form() {
           {"versions", kVersionOfNode,
            "How many releases these nodes are ahead of node.release; negative: behind"},
           {"script", ValueShape{.kind = Kind::list, .element = &kStepShape},
-           "What is done, step by step"},
+           "The steps to execute, in order"},
           {"crash_point", form_shape(crash_point_form()),
            "A node crashes there. Then the script ends, and the cluster must converge. Written by "
            "sim explore"},
@@ -247,9 +249,10 @@ const Form& scenario_form() {
            "Events are ordered by random priorities, not by their times. Written by sim explore"},
           {"expect", form_shape(expectation_form()), "Expectations checked at the end of the run"},
           {"verdict", word_shape(kVerdictWords),
-           "How every run must end; pass if left out. Any other verdict makes a negative test: a "
+           "How every run must end; pass by default. Any other verdict makes a negative test: a "
            "run that ends otherwise fails"},
-          {"property", kText, "The property that every run must break, if the verdict is not pass"},
+          {"property", kText,
+           "The property that every run must violate, if the verdict is not pass"},
       })};
   return kForm;
 }

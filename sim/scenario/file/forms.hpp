@@ -1,4 +1,4 @@
-// The objects of a scenario file, with all keys that they may have.
+// The schema of scenario files: each object type and its allowed keys.
 #pragma once
 
 #include <string_view>
@@ -8,7 +8,7 @@
 namespace snowflk::sim::scenario {
 
 const Form& scenario_form();
-/// Made from verb_rows().
+/// The schema of a script step, derived from verb_rows().
 const Form& step_form();
 
 /// The key of an option's field in a scenario: "loss" for "loss_ppm", "delay_min" for

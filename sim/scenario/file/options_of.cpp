@@ -1,5 +1,4 @@
-// The options of a scenario: those that its file sets, and for the others defaults or what the seed
-// drew.
+// Computes a scenario's options: the file's settings override the defaults or the generated values.
 #include <algorithm>
 #include <type_traits>
 
@@ -69,7 +68,7 @@ bool names_nodes(const Scenario& scenario) {
 void fit_minorities(const Value& file, WorldOptions& options) {
   const u32 minority = options.nodes - (options.nodes / 2 + 1);  // a majority stays undamaged
   u32& most = options.faults.rot_nodes_max;
-  // One kind of world damages its only node on purpose. No other world of one node draws damage.
+  // Only one kind of generated single-node world enables corruption, and does so deliberately.
   const bool drawn_alone =
       options.nodes == 1 && file.find("nodes") == nullptr && options.node.minor >= 5;
   if (!said(file, "faults", "rot_nodes_max") && !drawn_alone) {
@@ -124,7 +123,7 @@ void fit_members(const Scenario& scenario, WorldOptions& options) {
 
 /// Adjusts generated options that conflict with those set in the file.
 void fit_draw(const Scenario& scenario, WorldOptions& options) {
-  // With the file's own faults, a rollback may go unnoticed.
+  // If the file adds its own faults, the cluster may be unable to detect a disk rollback.
   const bool disturbs = has_any(scenario.file, {"network", "disk", "faults", "script"});
   if (disturbs && !said(scenario.file, "faults", "roll_back_every")) {
     options.faults.roll_back_every = Duration{0};

@@ -1,6 +1,5 @@
-// Makes a Scenario from a JSON file. forms.cpp says what each value may be. This file checks what
-// depends on several values, such as options that must fit together; parse_step.cpp does so for a
-// step.
+// Parses a JSON file into a Scenario. forms.cpp defines the schema of each value. This file checks
+// constraints that span several values; parse_step.cpp does the same within a step.
 #include <algorithm>
 #include <utility>
 
@@ -112,9 +111,10 @@ std::optional<ParseError> wrong_draw(const Value& file, const Scenario& scenario
 std::optional<ParseError> wrong_release(const Value& file) {
   const Value* minor = file.find("node", "minor");
   if (minor == nullptr || file.find("node", "release") == nullptr) return std::nullopt;
-  return ParseError{.line = minor->line,
-                    .path = "$.node.minor",
-                    .text = "\"minor\" cannot stand beside \"release\": both set the same"};
+  return ParseError{
+      .line = minor->line,
+      .path = "$.node.minor",
+      .text = "\"minor\" cannot be combined with \"release\": both set the same option"};
 }
 
 std::optional<ParseError> add_script(const Value& file, Names& names, Scenario& scenario) {
@@ -184,7 +184,7 @@ std::optional<ParseError> wrong_compaction(const Scenario& scenario, const World
           .line = step.line,
           .path = step.path,
           .text =
-              "a log is cut at a given entry only with \"node\": {\"compacts_on_request\": true}"};
+              "compacting up to a given entry requires \"node\": {\"compacts_on_request\": true}"};
     }
   }
   return std::nullopt;

@@ -37,7 +37,7 @@ std::string_view add_learners(const Value& learners, u64 founders, StartingLog& 
   if (log.members.contains(1)) return "\"members\" has another configuration for entry 1";
   const auto number = [](const Value& item) { return u64{node_ref(item).number}; };
   if (std::ranges::any_of(learners.items, [&](u64 id) { return id > founders; }, number)) {
-    return "a node that is no founder cannot be a learner at the start";
+    return "only an initial member can be a learner at the start";
   }
   std::string voting;
   std::string learning;

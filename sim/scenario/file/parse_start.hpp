@@ -1,4 +1,4 @@
-// Parses the key "start": what the directories of the nodes hold when a run begins.
+// Parses the key "start": each node's initial term, vote and log.
 #pragma once
 
 #include <optional>

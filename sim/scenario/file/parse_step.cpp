@@ -35,7 +35,7 @@ std::optional<ParseError> find_verb(const Value& value, Step& step) {
     if (std::ranges::count(keys_of_every_step(), key, &StepKey::name) != 0) continue;
     if (row == nullptr) return at("", fmt::format("\"{}\" needs a verb", key));
     if (key == row->key.name || row->needs.has(key) || row->may_have.has(key)) continue;
-    return at("." + key, fmt::format("\"{}\" cannot stand beside \"{}\"", key, row->key.name));
+    return at("." + key, fmt::format("\"{}\" cannot be combined with \"{}\"", key, row->key.name));
   }
   if (value.keys.empty()) return at("", "a step needs a verb, such as \"run\" or \"expect\"");
   return std::nullopt;

@@ -10,8 +10,8 @@
 
 namespace snowflk::sim::scenario {
 
-/// The step at `path`, or its first error. `names` has the names from earlier steps; those that
-/// this step gives are added.
+/// Parses the step at `path`, or returns its first error. `names` holds the names defined by
+/// earlier steps, and receives any that this step defines.
 std::expected<Step, ParseError> parse_step(const Value& value, const std::string& path,
                                            Names& names);
 

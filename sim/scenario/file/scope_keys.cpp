@@ -16,7 +16,7 @@ std::optional<ParseError> add_scope(const Value& file, Scenario& scenario) {
   if (file.find("program") != nullptr && !scenario.system().program(scenario.user_code)) {
     constexpr std::size_t kShownBytes = 300;
     return error_at_key(file, "program",
-                        fmt::format("it tests the program `{}`, and a file starts no program: "
+                        fmt::format("this scenario tests the program `{}`, but cannot start it: "
                                     "give the command with --node",
                                     printable(text_member(file, "program"), kShownBytes)));
   }

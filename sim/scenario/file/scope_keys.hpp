@@ -8,7 +8,7 @@
 
 namespace snowflk::sim::scenario {
 
-/// REQUIRES: the values have the shapes of scenario_form(), and `scenario` has its mode.
+/// Parses these keys. REQUIRES: `file` matches the schema, and `scenario.mode` is set.
 std::optional<ParseError> add_scope(const Value& file, Scenario& scenario);
 
 /// Each key with its value as JSON, which is empty for the default. `user_code` may be null.

@@ -51,7 +51,7 @@ std::string value_text(std::string_view field, const Member& member) {
   }
 }
 
-/// The members of a group that differ from `quiet`; empty if none does.
+/// Serializes the options that differ from the defaults in `quiet`; empty if none does.
 template <class Options>
 std::string group_text(const Options& options, const Options& quiet) {
   Members members;
@@ -95,7 +95,7 @@ std::string versions_text(const std::vector<i64>& versions) {
   return nodes.object();
 }
 
-/// The texts of steps as a script, with a line for each.
+/// Joins serialized steps into a JSON array, one per line.
 std::string script_text(const std::vector<std::string>& steps) {
   return steps.empty() ? "[]" : fmt::format("[\n    {}\n  ]", fmt::join(steps, ",\n    "));
 }

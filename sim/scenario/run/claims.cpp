@@ -95,7 +95,7 @@ Mistake broken_of_raft(const Claim& claim, const RaftView& raft, const std::stri
 Mistake broken_field(const Claim& claim, const SimNode& node, const std::string& who) {
   constexpr std::size_t kShownBytes = 200;
   if (node.raft() == nullptr) return fmt::format("{} has not recovered its directory", who);
-  std::vector<std::string> shown;  // names and values, in turn
+  std::vector<std::string> shown;  // alternating field names and values
   node.typed_state()->show(shown);
   for (std::size_t at = 0; at + 1 < shown.size(); at += 2) {
     if (shown[at] != claim.word) continue;
@@ -287,7 +287,7 @@ Mistake broken_count(const Claim& claim, const Tally& tally, const Bindings& bin
 
 void Bindings::name_node(std::string_view name, NodeId node) {
   std::erase_if(nodes_, [&](const auto& named) { return named.first == name; });
-  nodes_.emplace_back(name, node);  // The latest last: print() looks for it from there.
+  nodes_.emplace_back(name, node);  // print() relies on the newest name being last.
 }
 
 NodeId Bindings::node(const NodeRef& reference) const {

@@ -19,11 +19,11 @@ class Bindings {
  public:
   void name_node(std::string_view name, NodeId node);
   void name_reply(std::string_view name, OperationId id) { replies_.emplace(name, id); }
-  /// REQUIRES: a number of the cluster, or a name that was given.
+  /// Resolves a node reference. REQUIRES: it is a valid node id or a bound name.
   [[nodiscard]] NodeId node(const NodeRef& reference) const;
-  /// REQUIRES: a name that was given.
+  /// Returns the proposal with this name. REQUIRES: the name is bound.
   [[nodiscard]] OperationId reply(std::string_view name) const;
-  /// "n2 (old)" with its latest name, or "n2".
+  /// Formats a node with its most recent name, if any: "n2 (old)".
   [[nodiscard]] std::string print(NodeId node) const;
   [[nodiscard]] bool has_reply(std::string_view name) const { return replies_.contains(name); }
 
@@ -35,10 +35,10 @@ class Bindings {
 /// The role or state of `node`: one of kRoleWords.
 std::string_view role_of(const World& world, NodeId node);
 
-/// The value of `key` in the state machine of `node`; nothing if it cannot be read.
+/// Returns the value of `key` in the state machine of `node`, or nullopt if it is unreadable.
 std::optional<Scalar> stored_value(const World& world, NodeId node, std::string_view key);
 
-/// Why `claim` does not hold; nothing if it holds.
+/// Returns a failure message, or nullopt if the expectation holds.
 std::optional<std::string> broken(const Claim& claim, const World& world, const Tally& tally,
                                   const Bindings& bindings);
 

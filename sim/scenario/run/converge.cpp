@@ -7,7 +7,7 @@
 namespace snowflk::sim::scenario {
 namespace {
 
-/// After the healing each client begins this many operations, to show that the cluster works.
+/// Operations per client after the faults stop, to show that the cluster makes progress.
 constexpr u32 kOperationsAfterHealing = 5;
 
 void release_holds(RunState& run) {
@@ -50,7 +50,7 @@ bool converge(RunState& run) {
   // Cap the think time, so that every client can finish before the deadline.
   run.change().hurry_clients(run.world.options().converge_within / (8 * kOperationsAfterHealing));
   const VirtualTime limit = run.world.now() + run.world.options().converge_within;
-  if (!run.settle()) return false;  // nodes that read wrong data from their disks start again
+  if (!run.settle()) return false;  // Restarts the nodes that read corrupt data.
   return run.world.system().converges(run, limit);
 }
 

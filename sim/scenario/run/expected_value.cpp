@@ -50,7 +50,7 @@ Value value_of_reply(const wire::RespValue& reply) {
   return value;
 }
 
-/// A struct is answered as a list of names and values. Any other value stays as it is.
+/// Converts a reply of alternating field names and values to an object. Returns others unchanged.
 Value as_struct(const Value& list) {
   if (list.kind != ValueKind::list || list.items.size() % 2 != 0) return list;
   Value object;
@@ -63,7 +63,7 @@ Value as_struct(const Value& list) {
   return object;
 }
 
-/// For the answer of a user's type, and for each of its elements.
+/// Recursively compares a reply from a user-defined state machine with `expected`.
 bool is_answer_of(const Value& expected, const Value& found) {
   if (found.kind == ValueKind::text) return is_word_of(expected, found.text);
   if (has_items(found)) return items_fit(expected, found, is_answer_of);

@@ -35,8 +35,7 @@ using FiredFaults = std::array<u64, kFiredCount>;
 
 /// Counts the event if it is a fault with several possible causes, such as a crash.
 void count_fault(const Happening& what, FiredFaults& fired);
-/// Adds what links, disks and classes of faults have counted so far. Call it only once for the same
-/// `fired`.
+/// Adds the cumulative network, disk and fault class counters. Call at most once per `fired`.
 void add_counters(const World& world, FiredFaults& fired);
 
 /// Whether an option enables faults: true for probabilities, intervals and limits, but not for
@@ -46,7 +45,7 @@ constexpr bool brings_faults(std::string_view field) {
   if constexpr (std::is_same_v<Member, Duration>) return field.ends_with("_every_ns");
   return !std::is_same_v<Member, bool> && field != "rot_nodes_max";
 }
-/// "loss" of "loss_ppm", "pause" of "pause_every_ns", "queue" of "queue_max".
+/// Strips the suffix from an option name: "loss_ppm" becomes "loss".
 constexpr std::string_view fault_name(std::string_view field) {
   for (const std::string_view suffix : {"_every_ns", "_ppm", "_max"}) {
     if (field.ends_with(suffix)) return field.substr(0, field.size() - suffix.size());
@@ -54,15 +53,14 @@ constexpr std::string_view fault_name(std::string_view field) {
   return field;
 }
 
-/// A fault that options switch on: "loss", "12.3%".
+/// An enabled fault and its rate, such as "loss" and "12.3%".
 struct DrawnFault {
   std::string name;
   std::string strength;
 };
 std::vector<DrawnFault> drawn_faults(const WorldOptions& options);
 
-/// All that a seed draws: "nodes=5 chaos=8.2s delay=1ms+2ms ... loss=12.3% process_crash=8s
-/// rot=5s".
+/// Formats the generated options: "nodes=5 chaos=8.2s delay=1ms+2ms ... loss=12.3%".
 std::string phrase_drawn(const WorldOptions& options);
 /// Adds the counts of one run to those of others.
 void add_fired(const FiredFaults& run, FiredFaults& sum);

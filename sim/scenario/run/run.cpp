@@ -124,7 +124,7 @@ void RunState::take_deviations() {
   arm(trap_of(*point));
 }
 
-// The trap is for one event only. It is removed if the event did not have the effect.
+// Checks whether the crash point fired, and disarms its trap, which applies to a single event.
 void RunState::look_for_crash(const StepRecord& record) {
   if (world.lives().has_sprung()) return;
   if (std::holds_alternative<NodeCrashed>(record.what)) {
@@ -145,7 +145,7 @@ bool RunState::take_in(const StepRecord& record) {
     return false;
   }
   if (manner.with_state && record.stepped) world.host(record.node).node->append_calls(calls);
-  // A user's Raft takes no step after it has broken the interface, so that ends any run.
+  // Fatal even with checkers disabled: user code cannot continue after an interface violation.
   if (world.violation()) {
     violation = world.violation();
     return false;
@@ -240,7 +240,7 @@ std::string missed_deviation(const RunState& run) {
 
 }  // namespace
 
-// The results are not needed here: run.violation says the same.
+// Return values are ignored here, because any failure is also recorded in run.violation.
 void finish(RunState& run) {
   if (!run.violation) static_cast<void>(do_rest(run));
   run.apply_waiver();

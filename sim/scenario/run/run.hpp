@@ -22,18 +22,18 @@ namespace snowflk::sim::scenario {
 /// Observes a run, for example to print a story or a trace. Arguments are valid only for the call.
 class Watcher : public Polymorphic {
  public:
-  /// After every event.
+  /// Called after every event.
   virtual void event(const World&, const StepRecord&) {}
-  /// The script does something, or the run enters a phase.
+  /// Called with a line of narration for a script step or a new phase.
   virtual void say(const World&, std::string_view /*text*/) {}
   /// Called before an event if the script or the healing changed the world since the last one.
   /// Between two such calls only the world's own steps changed it.
   virtual void touched(const World&) {}
   /// A probe on a copy of the world failed. `copy` is that world, or null if it is unavailable.
   virtual void failed_in_trial(const World* /*copy*/) {}
-  /// After the last event.
+  /// Called after the last event.
   virtual void ended(const World&) {}
-  /// Asked after every event. False: the run ends here, and its violation is kStopped.
+  /// Polled after every event. Returning false stops the run with kStopped.
   [[nodiscard]] virtual bool goes_on() const { return true; }
 };
 
@@ -49,26 +49,25 @@ struct RunState;
 /// Explores alternative executions. Called before each event; may copy the run and continue it.
 class Explorer : public Polymorphic {
  public:
-  /// The next event happens only if it is due by `limit`; with `ordered`, only if a script ordered
-  /// it for now. False: the run ends here, and its violation is kStopped.
+  /// The next event runs only if it is due by `limit` or, with `ordered`, if the script requested
+  /// it for the current instant. Returning false stops the run with kStopped.
   virtual bool before_event(const RunState& run, VirtualTime limit, bool ordered) = 0;
 };
 
 /// The message that a step of a recorded schedule acted on.
 struct PickedMessage {
   std::size_t step = 0;
-  u64 place = 0;    // 1 is the oldest
+  u64 place = 0;    // position among the matching messages; 1 is the oldest
   u64 of = 0;       // how many messages matched the step
-  u64 frame = 0;    // frame_hash() of it
-  u64 ordinal = 0;  // its number among those of its kind on its link
+  u64 frame = 0;    // the message's frame_hash()
+  u64 ordinal = 0;  // sequence number per message type and link
   SNOWFLK_STATE(step, place, of, frame, ordinal);
 };
 
 struct RunResult {
   u64 seed = 0;
-  std::optional<Violation> violation;  // nothing: it passed
-  /// The certificate that proves why the cluster could not converge; empty: it converged, or did
-  /// not have to.
+  std::optional<Violation> violation;  // nullopt if the run passed
+  /// Why convergence was provably impossible. Empty if the cluster converged or did not have to.
   std::string excuse;
   /// Says which crash point or fork of the scenario was never reached, so that the run did not test
   /// it. Empty: all were reached.
@@ -80,7 +79,7 @@ struct RunResult {
   VirtualTime end;
   Digest digest;
   std::optional<Digest> state;       // digest of the final state, if requested
-  FiredFaults faults{};              // how often each happened
+  FiredFaults faults{};              // occurrences of each kind of fault
   std::vector<AnswerCount> answers;  // for each command of a user's type
   std::size_t steps_done = 0;        // script steps executed, including a failed one
   /// The run went outside the fault model, so a correct cluster need not survive it.
@@ -91,7 +90,7 @@ struct RunResult {
   std::vector<PickedMessage> picked;           // by steps that act on one message, in order
   std::string waived;                          // the first waived property that did not hold
   StateCounts reached;                         // coverage points hit by a user's store
-  std::vector<UserCall> calls;                 // of a user's Raft, if the state was asked for
+  std::vector<UserCall> calls;                 // calls into the user's code, if `with_state`
   Evidence evidence;
   Isolation isolation = Isolation::none;  // what RunManner::isolates_nodes does to this run
   SNOWFLK_STATE(seed, violation, excuse, missed, search_was_cut, judged, events, end, digest, state,
@@ -99,13 +98,13 @@ struct RunResult {
                 waived, reached, SNOWFLK_NOT_STATE(calls), evidence, isolation);
 };
 
-/// The options of a run: those of the file, and for the others defaults or the seed's draw.
+/// Returns a run's options: the file's settings on top of the defaults or generated values.
 WorldOptions run_options(const Scenario& scenario, u64 seed);
 
 /// Prime, so that copying the world does not align with periodic behaviour.
 inline constexpr u64 kEventsPerCopy = 499;
 
-/// How to run. Nothing that happens in the run may depend on this.
+/// Execution settings. They must not affect the simulated events.
 struct RunManner {
   u64 copied_every = 0;          // replace the world with a copy every N events; 0: never
   bool with_state = false;       // the result has a digest of the state at the end
@@ -116,7 +115,7 @@ struct RunManner {
   bool isolates_nodes = false;     // to expose a user's global variables; see Isolation
 };
 
-/// `watcher` may be null.
+/// Runs `scenario` with `seed`. `watcher` may be null.
 RunResult run(const Scenario& scenario, u64 seed, Watcher* watcher, const RunManner& manner = {});
 /// The same, with `options` in place of the scenario's own.
 RunResult run_in(const Scenario& scenario, const WorldOptions& options, Watcher* watcher,

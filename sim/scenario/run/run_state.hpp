@@ -30,21 +30,21 @@ struct RunParts {
   RunManner manner;
   Term named;  // the latest term whose leader was named with "as"
   std::optional<Violation> violation;
-  std::string excuse;  // the certificate that proves why the cluster could not converge
+  std::string excuse;  // why convergence was provably impossible
 
   /// A deferred crash or disk failure, and the step that armed it.
   struct Order {
     const Step* step = nullptr;
     NodeId node;
-    std::optional<Trap> trap;  // nothing: the next operation of kind `fails` fails
+    std::optional<Trap> trap;  // if unset, the next disk operation of kind `fails` fails
     DiskActionKind fails = DiskActionKind::sync;
   };
   std::vector<Order> orders;
-  std::size_t steps_done = 0;   // of the script, with the current one
+  std::size_t steps_done = 0;   // script steps so far, including the current one
   bool passed_over = false;     // the current step found nothing to act on
   bool has_had_chaos = false;   // a "chaos" step has run
-  bool exceeds_model = false;   // as in RunResult
-  std::vector<UserCall> calls;  // as in RunResult
+  bool exceeds_model = false;   // the run went outside the fault model
+  std::vector<UserCall> calls;  // calls into the user's code
   // Only for recorded schedules:
   std::vector<std::size_t> steps_passed_over;
   std::vector<VirtualTime> steps_began;  // start times, before each step's delay
@@ -79,8 +79,8 @@ struct RunState : RunParts {
   RunState& operator=(const RunState&) = delete;
   ~RunState() = default;
 
-  /// The world, for changes that its own events do not make. The watcher is told before the next
-  /// event, because a replay from an earlier copy would lack the change.
+  /// Returns the world for modification from outside its event loop. The watcher is notified before
+  /// the next event, because a replay from an earlier copy would lack the change.
   World& change() {
     touched_ = true;
     return world_;
@@ -92,14 +92,14 @@ struct RunState : RunParts {
     crash_trap = trap;
     controls().arm_trap(trap);
   }
-  /// Runs the next event if it is due by `limit`. False: there is none, or there is a violation.
+  /// Runs the next event if it is due by `limit`. Returns false if none is due, or on a violation.
   bool advance(VirtualTime limit);
-  /// Runs the events that the script ordered for now; no time passes. False: there is a violation.
+  /// Runs the events that the script just requested, in zero time. Returns false on a violation.
   bool settle();
-  /// False: there is a violation.
+  /// Runs events for `span` of virtual time. Returns false on a violation.
   bool run_for(Duration span);
-  /// Runs until done(), which is asked after each event, and after `pace` without one. False: there
-  /// is a violation, or `limit` has come.
+  /// Runs until done() holds, polling it after each event and at least every `pace`. Returns false
+  /// on a violation or on reaching `limit`.
   template <class Done>
   bool run_until(VirtualTime limit, Duration pace, Done done) {
     while (!done()) {
@@ -139,14 +139,14 @@ struct RunState : RunParts {
 /// Runs everything after the script: remaining faults, healing and final expectations.
 void finish(RunState& run);
 
-/// Runs the whole script. False: there is a violation, run.violation.
+/// Runs the whole script. On a violation, sets run.violation and returns false.
 bool do_script(RunState& run);
 /// do_script() in pieces, for callers that execute one step at a time.
 bool begin_script(RunState& run);
 bool do_step(RunState& run, const Step& step);
 /// Schedules the event kinds in `words` manually from now on, and all others automatically.
 void take_over(RunState& run, const std::vector<std::string>& words);
-/// Tells the watcher the logs of `nodes`. Equal logs share a line.
+/// Reports the logs of `nodes` to the watcher, one line per distinct log.
 void say_logs(RunState& run, std::span<const NodeId> nodes);
 /// Runs the automatically scheduled events that are due. Returns false on a violation.
 bool come_to_rest(RunState& run);
@@ -159,7 +159,7 @@ bool all_orders_came(RunState& run);
 
 /// Stops the faults and waits for the cluster to converge. Returns false on a violation.
 bool converge(RunState& run);
-/// Gives the run a violation of `convergence`, and returns false.
+/// Records a violation of `convergence`, and returns false.
 bool fails_to_converge(RunState& run, const std::string& why);
 
 }  // namespace snowflk::sim::scenario

@@ -19,7 +19,7 @@ constexpr std::size_t kOfNodes = kOfNode + kOfRaft + std::variant_size_v<bitcask
 
 constexpr std::size_t kCountsPerWord = kNodesMax + 1;
 
-/// The place of the event's name in event_words().
+/// The index of the event's name in event_words().
 std::size_t place(const node::Event& event) {
   return std::visit(
       Overloaded{[](const node::NodeEvent& e) { return e.index(); },
@@ -28,8 +28,8 @@ std::size_t place(const node::Event& event) {
       event);
 }
 
-/// The place in kForeignWords of what happened to the frame. Nothing if there was none, if its
-/// sender has the same version, or if it was refused for another reason.
+/// Classifies a frame between different versions, as an index into `kForeignWords`. Returns nullopt
+/// for other events, and for a frame that was rejected for an unrelated reason.
 std::optional<std::size_t> foreign_place(const StepRecord& record) {
   const auto* frame = std::get_if<FrameDelivered>(&record.what);
   if (frame == nullptr || (frame->ahead == 0 && !frame->foreign)) return std::nullopt;

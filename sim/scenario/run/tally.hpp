@@ -14,7 +14,7 @@ class Tally {
   Tally();
   void observe(const StepRecord& record);
 
-  /// How often the event `word` (event_words()) happened at `node`; for nobody, at all nodes.
+  /// Counts the events named `word` (see event_words()) at `node`, or by default at all nodes.
   [[nodiscard]] u64 count(std::string_view word, NodeId node = {}) const;
   /// How often `node` began to ask for pre-votes or for votes.
   [[nodiscard]] u64 stood(NodeId node) const;

@@ -16,9 +16,9 @@ inline constexpr const char* kDigestsDiffer = "determinism";
 inline constexpr const char* kStatesDiffer = "world_as_value";
 
 Violation two_digests(const RunResult& first, const Digest& second);
-/// Nothing if the runs are equal.
+/// Returns a determinism violation if the runs differ in their events or final state.
 std::optional<Violation> difference_of(const RunResult& first, const RunResult& second);
-/// Compares a passing run with its repetition in the manner kIsolated, and adds a warning if they
+/// Compares a passing run with its repetition under kIsolated, and adds a warning if they
 /// differ. Returns a violation if the run has passed only because of state that survives crashes.
 std::optional<Violation> check_global_state(RunResult& run, const RunResult& isolated);
 

@@ -32,7 +32,7 @@ std::span<const SubjectRow> subject_rows() {
   static constexpr ValueShape kEventsOfNode{.kind = Kind::by_node, .element = &kEvents};
   static constexpr auto kRows = std::to_array<SubjectRow>({
       {role, "role", kRolesOfNode,
-       "The role or state of each of these nodes; of a list, any of it"},
+       "The role or state of each of these nodes; a list accepts any of its items"},
       {role_not, "role_not", kRolesOfNode,
        "Each of these nodes has another role or state than these"},
       {term, "term", kNumberOfNode, "The current term of each of these nodes"},
@@ -41,7 +41,7 @@ std::span<const SubjectRow> subject_rows() {
       {vote, "vote", kVoteOfNode,
        "The node that each of these nodes voted for in its current term; 0: none"},
       {follows, "follows", kVoteOfNode,
-       "The node that each of these nodes takes for its leader; 0: none, as a leader does"},
+       "The leader that each of these nodes follows; 0 if it knows none or is the leader"},
       {members, "members", kTextOfNode,
        "The configuration of each of these nodes: \"voters n1 n2 n4 (joint with n1 n2 n3), "
        "learners n5\", or \"removed\""},

@@ -20,7 +20,7 @@ namespace {
 
 using Result = std::optional<ParseError>;
 
-constexpr std::size_t kShownMax = 40;  // characters of a wrong text that an error repeats
+constexpr std::size_t kShownMax = 40;  // how much of an invalid string an error message quotes
 
 ParseError error_at(const Value& value, const std::string& path, std::string text) {
   return ParseError{.line = value.line, .path = path, .text = std::move(text)};
@@ -55,10 +55,10 @@ Result check_integer(const Value& value, const ValueShape& shape, const std::str
 Result check_share(const Value& value, const std::string& path) {
   const auto ratio = value.kind == ValueKind::text ? parse_ratio(value.text) : std::nullopt;
   if (!ratio) {
-    return unexpected(value, path, "a share of 0 to 1 such as \"1/400\", \"0.25\" or \"25%\"");
+    return unexpected(value, path, "a fraction from 0 to 1 such as \"1/400\", \"0.25\" or \"25%\"");
   }
   if (kMillionths % ratio->denominator == 0) return std::nullopt;
-  return unexpected(value, path, "a share that is a whole number of millionths");
+  return unexpected(value, path, "a fraction that is a whole number of millionths");
 }
 
 Result check_word(const Value& value, const ValueShape& shape, const std::string& path) {
@@ -95,7 +95,7 @@ Result check_word_of(std::span<const std::string> messages, const Value& value,
   return require(is_known, value, path, fmt::format("one of {}", fmt::join(texts, ", ")));
 }
 
-/// Why `text` names no node, or nothing.
+/// Returns an error message unless `text` is a valid node id or name.
 std::optional<std::string> wrong_node(std::string_view text, const Names& names) {
   if (const auto number = parse_node_number(text)) {
     if (*number >= 1 && *number <= names.nodes) return std::nullopt;
@@ -158,7 +158,7 @@ std::optional<std::string> wrong_field(std::string_view key, const kv::Service& 
   return fmt::format("{} has no field \"{}\"{}", service.name(), key, hint(key, known));
 }
 
-/// Why `key` cannot stand in an object of `shape`, or nothing.
+/// Returns an error message unless `key` is valid in an object of `shape`.
 std::optional<std::string> wrong_map_key(std::string_view key, const ValueShape& shape,
                                          const Names& names) {
   if (shape.kind == Kind::by_node || shape.kind == Kind::of_all) return wrong_node(key, names);
@@ -187,11 +187,11 @@ Result check_scalar(const Value& value, const std::string& path) {
     const Value& hex = value.items.front();
     if (hex.kind == ValueKind::text && bytes_from_hex(hex.text)) return std::nullopt;
     return ParseError{hex.line, path + ".hex",
-                      "expected a text with two hexadecimal digits for each byte"};
+                      "expected a string with two hexadecimal digits for each byte"};
   }
   const bool is_word = value.kind == ValueKind::text || value.kind == ValueKind::integer;
   return require(is_word || value.kind == ValueKind::null, value, path,
-                 "a text, an integer or null");
+                 "a string, an integer or null");
 }
 
 }  // namespace

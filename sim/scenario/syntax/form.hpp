@@ -1,8 +1,7 @@
-// Tables of the keys and values that a scenario's objects may have, and check(), which checks a
-// value against them.
+// The schema types for scenario files, and check(), which validates a value against a schema.
 //
-// The parser, its error messages and the JSON Schema all read the same tables (forms.cpp), so they
-// know the same words.
+// The parser, its error messages and the JSON Schema use the same tables (forms.cpp), so they
+// cannot disagree.
 #pragma once
 
 #include <optional>
@@ -24,9 +23,9 @@ enum class Kind : u8 {
   boolean,
   integer,    // low to high
   duration,   // "500ms"
-  share,      // "1/400", "0.25", "25%": a whole number of millionths
+  share,      // a fraction in whole millionths: "1/400", "0.25", "25%"
   word,       // one of `words`
-  scalar,     // a text, an integer or null: a value in the store
+  scalar,     // a stored value: a string, an integer or null
   any,        // any JSON: a reply, or a field of a state
   node,       // 1 to the number of nodes, or a name that an earlier "as" gave
   voter,      // a node, or 0 for nobody
@@ -60,7 +59,7 @@ struct Key {
   ValueShape shape;
   std::string_view means;  // description, without a final period
   bool required = false;
-  std::string otherwise = {};  // the default; empty: `means` says it, or there is none
+  std::string otherwise = {};  // the default value; empty if none, or given in `means`
 };
 
 struct Form {
@@ -75,16 +74,16 @@ struct Names {
   std::vector<std::string> of_nodes;
   std::vector<std::string> of_replies;
   const machine::Type* type = &kv::key_value_type();  // whose commands a script proposes
-  std::span<const std::string> own_messages{};        // empty: those of core/wire
+  std::span<const std::string> own_messages{};  // a user's message types; empty for core/wire's
 };
 
-/// The first error in `value`, which is at `path`; nothing if it fits `shape`.
+/// Validates `value`, located at `path`. Returns the first error, or nullopt.
 std::optional<ParseError> check(const Value& value, const ValueShape& shape,
                                 const std::string& path, const Names& names);
 std::optional<ParseError> check(const Value& value, const Form& form, const std::string& path,
                                 const Names& names);
 
-/// "; the nearest is \"loss\"", or nothing if no word is near.
+/// Returns a spelling suggestion to append to an error message, or "" if no word is close.
 std::string hint(std::string_view word, std::span<const std::string_view> words);
 
 }  // namespace snowflk::sim::scenario

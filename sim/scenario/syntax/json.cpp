@@ -58,7 +58,7 @@ class Builder {
     return true;
   }
   bool parse_error(std::size_t, const std::string&, const nlohmann::detail::exception& error) {
-    constexpr int kNumberOverflow = 406;  // of nlohmann's exceptions
+    constexpr int kNumberOverflow = 406;  // nlohmann's exception id
     if (error.id == kNumberOverflow) return refuse("the number is too large");
     return refuse(std::string{after_preamble(error.what())});
   }
@@ -132,7 +132,7 @@ std::string_view name_of(ValueKind kind) {
     case ValueKind::boolean: return "a boolean";
     case ValueKind::integer: return "an integer";
     case ValueKind::number: return "a number with a fraction, or beyond 64 bits";
-    case ValueKind::text: return "a text";
+    case ValueKind::text: return "a string";
     case ValueKind::list: return "a list";
     case ValueKind::object: return "an object";
   }

@@ -1,4 +1,4 @@
-// Reads the JSON of a scenario. Each value knows its line, and an error is one sentence.
+// Parses a scenario's JSON, keeping each value's line number for error messages.
 //
 // It checks syntax, encoding, depth, duplicate keys and numbers that are too large. form.hpp checks
 // which keys and values are allowed.
@@ -18,7 +18,7 @@ inline constexpr std::size_t kDepthMax = 32;
 
 /// What is wrong with a scenario, and where.
 struct ParseError {
-  u32 line = 0;      // 1 is the first; 0: none in particular
+  u32 line = 0;      // from 1; 0 if no line applies
   std::string path;  // $.script[3].isolate; empty: the file as a whole
   std::string text;  // what was found and what was expected
   friend bool operator==(const ParseError&, const ParseError&) = default;
@@ -28,7 +28,7 @@ struct ParseError {
 std::string describe(std::string_view file, const ParseError& error);
 
 enum class ValueKind : u8 { null, boolean, integer, number, text, list, object };
-/// As in "expected a duration, found a list".
+/// The type's name for error messages, such as "a list".
 std::string_view name_of(ValueKind kind);
 
 struct Value {
@@ -36,7 +36,7 @@ struct Value {
   u32 line = 0;
   bool boolean = false;
   i64 integer = 0;
-  std::string text;               // of a text; of a number that is not an integer, as written
+  std::string text;               // a string, or the source text of a non-integer number
   std::vector<std::string> keys;  // of an object: keys[i] names items[i]; all different
   std::vector<Value> items;       // of a list or an object
 
@@ -49,7 +49,7 @@ struct Value {
 /// An error at a top-level key. REQUIRES: `file` has that key.
 ParseError error_at_key(const Value& file, std::string_view key, std::string text);
 
-/// `text` may be any bytes.
+/// Parses untrusted input. Returns the root value or the first error.
 std::expected<Value, ParseError> parse_json(std::string_view text);
 
 }  // namespace snowflk::sim::scenario

@@ -24,12 +24,12 @@ std::optional<ParseError> expand_within(Value& value, i64& bytes_left) {
   if (start->kind != ValueKind::text || size->kind != ValueKind::integer ||
       size->integer < std::ssize(start->text) || std::cmp_greater(size->integer, kFileBytesMax)) {
     return ParseError{
-        value.line, {}, R"("padded_to" needs a text, and a size from its length to 4 MiB)"};
+        value.line, {}, R"("padded_to" needs a string, and a size from its length to 4 MiB)"};
   }
   bytes_left -= size->integer;
   if (bytes_left < 0) {
     return ParseError{
-        value.line, {}, fmt::format("the padded texts have more than {} bytes", kPaddedBytesMax)};
+        value.line, {}, fmt::format("the padded strings have more than {} bytes", kPaddedBytesMax)};
   }
   Value whole = *start;
   whole.text.resize(static_cast<std::size_t>(size->integer), '.');

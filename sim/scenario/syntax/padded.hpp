@@ -1,4 +1,4 @@
-// The short form of a long text in a scenario: {"text": "a", "padded_to": 4} is "a...".
+// Shorthand for long strings in a scenario: {"text": "a", "padded_to": 4} means "a...".
 #pragma once
 
 #include <optional>
@@ -9,7 +9,7 @@
 
 namespace snowflk::sim::scenario {
 
-/// Replaces each short form in `file` with its text. Returns the first error.
+/// Expands each shorthand in `file` to its string. Returns the first error.
 std::optional<ParseError> expand_padded(Value& file);
 /// Appends `word` as JSON, in the short form if it ends in many dots.
 void put_padded(std::string_view word, std::string& out);

@@ -9,7 +9,7 @@
 namespace snowflk::sim::scenario {
 namespace {
 
-/// How many bytes the UTF-8 character at the front of `text` has; 0: it is none.
+/// Returns the length of the first UTF-8 character of `text`, or 0 if it is invalid.
 std::size_t character_size(std::string_view text) {
   const auto byte = [&](std::size_t at) { return static_cast<unsigned char>(text[at]); };
   const std::size_t size = byte(0) < 0x80                      ? 1

@@ -9,8 +9,8 @@
 
 namespace snowflk::sim::scenario {
 
-/// `file` with spaces in place of its comments and of needless commas: lines and columns stay.
-/// Refuses a text that is not UTF-8, and names its encoding as far as it can be told.
+/// Replaces comments and trailing commas with spaces, preserving lines and columns. Rejects input
+/// that is not UTF-8, naming its likely encoding.
 std::expected<std::string, ParseError> plain_json(std::string_view file);
 
 }  // namespace snowflk::sim::scenario

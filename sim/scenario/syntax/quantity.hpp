@@ -1,4 +1,4 @@
-// Durations and probabilities as scenarios write them, read exactly.
+// Parses a scenario's durations and probabilities without rounding.
 #pragma once
 
 #include <optional>
@@ -9,10 +9,10 @@
 
 namespace snowflk::sim::scenario {
 
-/// As core/base/quantity.hpp reads it; nothing if it is longer than 10,000 hours.
+/// Parses a duration such as "500ms". Returns nullopt if it is malformed or above 10,000 hours.
 std::optional<Duration> parse_duration(std::string_view text);
 
-/// "1/400", "0.25", "25%", "0", "1". Nothing if it is not one, or is greater than 1.
+/// Parses "1/400", "0.25" or "25%". Returns nullopt if the ratio is malformed or above 1.
 std::optional<Ratio> parse_ratio(std::string_view text);
 
 }  // namespace snowflk::sim::scenario

@@ -13,17 +13,17 @@ inline constexpr std::string_view kAnyNode = "*";
 inline constexpr std::string_view kAllNodes = "all";
 inline constexpr u64 kMillionths = 1'000'000;
 
-/// One direction, or both, between two ends: numbers, names, or kAnyNode.
+/// A one-way or two-way link. Each endpoint is a node id, a name or kAnyNode.
 struct LinkText {
   std::string from;
   std::string to;
   bool both_ways = false;
 };
 
-/// "12": 12. Nothing if `text` is no decimal number; one too large for 32 bits is UINT32_MAX.
+/// Parses a decimal number, saturating at UINT32_MAX. Returns nullopt if it is malformed.
 std::optional<u32> parse_node_number(std::string_view text);
 
-/// "1->2", "1<->2"; blanks around the arrow are allowed. Nothing if it is not one.
+/// Parses "1->2" or "1<->2", with optional spaces. Returns nullopt if the link is malformed.
 std::optional<LinkText> parse_link(std::string_view text);
 
 }  // namespace snowflk::sim::scenario

@@ -32,7 +32,7 @@ using Scalar = std::optional<std::string>;
 NodeRef node_ref(std::string_view text);
 NodeRef node_ref(const Value& value);
 
-/// The value of a member of `object`. If there is none: `otherwise`, or an empty text.
+/// These return the member `key` of `object`, or `otherwise` ("" for strings) if it is absent.
 bool flag_of(const Value& object, std::string_view key, bool otherwise);
 std::string text_member(const Value& object, std::string_view key);
 template <class Number>
@@ -50,10 +50,10 @@ std::optional<Enum> enum_named(std::string_view name) {
   return std::nullopt;
 }
 
-/// The items of a list; or `value` itself, if it is no list. Null has none.
+/// Returns a list's items. Any other value counts as one item, and a null pointer as none.
 std::vector<const Value*> items_of(const Value* value);
 
-/// A text, an integer as decimal digits, or nothing for null.
+/// Converts a JSON value to a string: integers become decimal digits, and null becomes nullopt.
 Scalar scalar(const Value& value);
 
 /// Views of the bytes of each word.

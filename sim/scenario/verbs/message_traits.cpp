@@ -39,7 +39,7 @@ Traits traits_of(const M& m) {
   return traits;
 }
 
-/// The traits of a message as a file names them.
+/// The scenario keys of the message filters.
 constexpr std::string_view kTraitKeys[] = {"term", "last_entry", "entries", "granted"};
 
 /// Whether messages of type `word` can have the trait. "any" stands for all types.
@@ -60,7 +60,7 @@ bool may_have(std::string_view word, std::string_view key) {
   return may;
 }
 
-/// Whether a step asks for `wanted`, and `found` is something else.
+/// Whether the filter `wanted` is set and `found` does not match it.
 template <class T>
 bool differs(const std::optional<T>& wanted, const std::optional<T>& found) {
   return wanted && wanted != found;
@@ -70,7 +70,7 @@ bool differs(const std::optional<T>& wanted, const std::optional<T>& found) {
 
 bool has_traits(Bytes frame, const MessageArgs& wanted) {
   if (!wanted.term && !wanted.last_entry && !wanted.entries && !wanted.granted) return true;
-  if (!wire::frame_kind(frame)) return false;  // of a newer version
+  if (!wire::frame_kind(frame)) return false;  // a message type from a newer version
   const auto read = wire::decode(peek_cluster(frame), frame, wire::frame_minor(frame).value_or(0));
   if (!read) return false;
   const Traits found =

@@ -8,14 +8,14 @@
 
 namespace snowflk::sim::scenario {
 
-/// Whether the message in `frame` has all traits that a step asks for. False if the step asks for a
-/// trait that this type of message lacks.
+/// Whether the message in `frame` passes all filters in `wanted`. A filter on a field that the
+/// message lacks never matches.
 bool has_traits(Bytes frame, const MessageArgs& wanted);
 
-/// The error in a step that asks for a trait which its type of messages never has.
+/// Returns an error if the step filters on a field that its message type lacks.
 std::optional<ParseError> wrong_traits(const StepText& text);
 
-/// " of term 3, with entries"; empty if the step asks for none.
+/// Describes the filters, such as " of term 3 with entries"; empty if there are none.
 std::string phrase_traits(const MessageArgs& wanted);
 
 }  // namespace snowflk::sim::scenario

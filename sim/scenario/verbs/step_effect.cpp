@@ -24,7 +24,7 @@ void add_host(const World& world, const Host& host, Digest& digest) {
 
 std::optional<Digest> reach_of(const RunState& run, const Step& step) {
   const Scenario& scenario = *run.scenario;
-  // A random fault may have done the same a moment before, or the step may end one.
+  // With random faults, whether a step has an effect depends on the seed, so skip the check.
   if (scenario.recorded || scenario.swarm || scenario.file.find("faults") != nullptr) return {};
   if (run.has_had_chaos || step.verb == Verb::none) return {};
   if (!row_of(step.verb).needs_effect || step.is_deferred_crash()) return {};

@@ -12,7 +12,7 @@ namespace snowflk::sim::scenario {
 std::span<const StepKey> keys_of_every_step() {
   static const std::array kKeys{
       StepKey{"after", kDuration, field<&Step::after>, "This much time passes before the step"},
-      StepKey{"note", kText, field<&Step::note>, "A sentence for the story"},
+      StepKey{"note", kText, field<&Step::note>, "A comment to print in the run's story"},
   };
   return kKeys;
 }
@@ -23,19 +23,18 @@ constexpr std::array kBesideVerbs{
     StepKey{"as", kText, field<&ConditionArgs::leader_name, &RequestArgs::name>,
             "A name for the leader that was found, or for the proposal; later steps use it"},
     StepKey{"within", kDuration, field<&ConditionArgs::timeout>,
-            "How long \"until\" may take; 10 s if left out"},
+            "How long \"until\" may take; 10 s by default"},
     StepKey{"to", kNode, field<&Step::nodes>,
-            "The node that gets the command; the leader if left out"},
+            "The node that gets the command; the leader by default"},
     StepKey{"ask", kNode, field<&RequestArgs::transfer_via>,
-            "The node that is asked for the transfer; the leader if left out"},
+            "The node that is asked for the transfer; the leader by default"},
     StepKey{"client", kTerm, field<&RequestArgs::client>,
             "Commands with the same number share a connection, as long as it lasts and they go to "
             "the same node"},
     StepKey{"up_to", kTerm, field<&CompactArgs::up_to>,
-            "The last entry that leaves the log; the last applied one if left out. This needs "
+            "The last entry to compact; the last applied one by default. This needs "
             "node.compacts_on_request"},
-    StepKey{"link", kLinks, field<&Step::links>,
-            "Only messages on these links; on any if left out"},
+    StepKey{"link", kLinks, field<&Step::links>, "Only messages on these links; on any by default"},
     StepKey{"newest", kBoolean, field<&MessageArgs::newest>,
             "Take the newest message, not the oldest"},
     StepKey{"all", kBoolean, field<&MessageArgs::all, &FinishArgs::all>,
@@ -45,47 +44,45 @@ constexpr std::array kBesideVerbs{
     StepKey{"sent_in", kTerm, field<&MessageArgs::sent_in>,
             "Only messages that this event has sent"},
     StepKey{"term", kNumber, field<&MessageArgs::term>, "Only messages of this term"},
-    StepKey{
-        "last_entry", kNumber, field<&MessageArgs::last_entry>,
-        "Only messages that refer to a log up to this index: its last entry, in a request for a "
-        "vote; the last one sent or before them, in append_entries; the last one that is equal, "
-        "in its reply"},
+    StepKey{"last_entry", kNumber, field<&MessageArgs::last_entry>,
+            "Only messages with this log index: lastLogIndex in a vote request, prevLogIndex plus "
+            "the entry count in append_entries, or the match index in its reply"},
     StepKey{"entries", kBoolean, field<&MessageArgs::entries>,
             "true: only append_entries with entries; false: only those without, which are "
             "heartbeats"},
-    StepKey{"granted", kBoolean, field<&MessageArgs::granted>,
-            "true: only replies that say yes, to a request for a vote or to append_entries; false: "
-            "only those that say no"},
+    StepKey{
+        "granted", kBoolean, field<&MessageArgs::granted>,
+        "true: only granted votes and successful append_entries replies; false: only rejections"},
     StepKey{"flip", kNumber, field<&MessageArgs::flipped_bit>,
             "This bit of the message is flipped on the way. Bits are counted from 0, and past "
             "the last bit counting starts again at the first"},
     StepKey{
         "impossible", word_shape(kImpossibleWords), field<&MessageArgs::impossible>,
-        "A message arrives in its place that no correct node sends, so the node must refuse it"},
+        "Replaces the message with one that no correct node sends; the receiver must reject it"},
     StepKey{"order", word_shape(kOrderWords), field<&HealArgs::order>,
-            "The order in which messages arrive that a jam held: as they were sent (kept), "
+            "The delivery order of messages buffered by \"jam\": as they were sent (kept), "
             "the last first (reversed), or at random (drawn)"},
     StepKey{"unsynced", word_shape(kUnsyncedWords), field<&CrashArgs::unsynced>,
-            "What a power cut leaves of unsynced data: all (kept), nothing (lost), or each "
+            "Which unsynced data survives a power cut: all (kept), nothing (lost), or each "
             "sector at random (drawn)"},
     StepKey{"keep", kDigits, field<&CrashArgs::keep>,
-            "What a power cut leaves of unsynced data, one digit each: first for each created, "
-            "renamed or removed file, then for each sector and each length of a file. 1: it is "
-            "there, 0: it is lost"},
+            "Which unsynced data survives a power cut, one digit each: first for each created, "
+            "renamed or removed file, then for each sector and each length of a file. 1: kept, 0: "
+            "lost"},
     StepKey{"under_way", word_shape(kUnderWayWords), field<&CrashArgs::in_flight_lane>,
-            "While disk operations are manually scheduled: the crash may leave a part of the "
-            "operation that waits in this lane; in both lanes if left out"},
+            "While disk operations are manually scheduled: the crash may partly apply the "
+            "operation held in this lane; in both lanes by default"},
     StepKey{"how", word_shape(kLastingWords), field<&LeaveOutArgs::fault>,
-            "The fault in which these nodes stay"},
+            "The kind of permanent fault"},
     StepKey{"version", kVersion, field<&CrashArgs::version>,
             "How many releases the nodes are ahead of node.release; negative: behind"},
     StepKey{"pre_vote", kBoolean, field<&CampaignArgs::pre_vote>,
-            "false: the node asks for votes in the next term at once, and for no pre-votes before"},
+            "false: the node skips the pre-vote and starts the election at once"},
     StepKey{"bootstrap", kBoolean, field<&RestartArgs::bootstrap>,
             "The nodes are started with --bootstrap, so an empty directory is no error"},
     StepKey{"wrong_members", kBoolean, field<&RestartArgs::wrong_members>,
-            "The nodes are started with another list of members than the cluster has, so each "
-            "that has a directory refuses to start"},
+            "The nodes are started with a wrong member list, so any that has a data directory "
+            "refuses to start"},
     StepKey{"ppm", integer_shape(-50'000, 50'000), field<&ClockArgs::drift_ppm>,
             "The clock drift in parts per million; negative: slow"},
     StepKey{"ms", integer_shape(-1'000'000'000'000, 1'000'000'000'000), field<&ClockArgs::jump_ms>,
@@ -95,17 +92,16 @@ constexpr std::array kBesideVerbs{
     StepKey{"by", kDuration, field<&ClockArgs::advance>, "How much time passes on the node"},
     StepKey{"operation", word_shape(kFailingWords),
             field<&FinishArgs::operation, &FailArgs::operation>, "The kind of disk operation"},
-    StepKey{
-        "lane", word_shape(kLaneWords), field<&FinishArgs::lane>,
-        "The disk queue (lane). If left out: the log lane, or the other if nothing waits there"},
+    StepKey{"lane", word_shape(kLaneWords), field<&FinishArgs::lane>,
+            "The disk queue (lane). By default: the log lane, or the other if nothing waits there"},
     StepKey{"error", word_shape(kErrorWords), field<&FinishArgs::error>,
-            "The operation fails with this error: no space, or an I/O error. What it wrote may "
-            "be there all the same"},
+            "The operation fails with this error: no space, or an I/O error. Its data may still "
+            "reach the disk"},
     StepKey{"entry", kTerm, field<&DamageArgs::entry>, "The index of an entry in the node's log"},
     StepKey{"file", kFile, field<&FinishReadArgs::file, &FailArgs::file, &DamageArgs::file>,
             "A file of the node: \"meta.0\", \"MANIFEST.2\", \"seg-0000000000000001.log\""},
     StepKey{"byte", kNumber, field<&FinishReadArgs::offset, &FailArgs::offset, &DamageArgs::offset>,
-            "A byte of the file, or of the entry's payload; 0, the first, if left out"},
+            "A byte of the file, or of the entry's payload; 0, the first, by default"},
     StepKey{"bytes", integer_shape(1, INT64_MAX), field<&FailArgs::length, &DamageArgs::length>,
             "The length of a damaged range, which otherwise extends to the end of the file. A read "
             "does not fail, but returns only this many bytes"},
@@ -114,11 +110,11 @@ constexpr std::array kBesideVerbs{
     StepKey{"other_file", kFile, field<&DamageArgs::other_file>,
             "The file that a misdirected read or write hits instead"},
     StepKey{"other_byte", kNumber, field<&DamageArgs::other_offset>,
-            "A byte of the other page in \"other_file\"; 0 if left out"},
+            "A byte of the other page in \"other_file\"; 0 by default"},
     StepKey{"optional", kBoolean, field<&Step::optional>,
             "If the step finds nothing to act on, it is skipped without an error"},
     StepKey{"once", kBoolean, field<&DamageArgs::once>,
-            "Only the next read of the page returns old data; every read does if left out"},
+            "Only the next read of the page returns old data; every read does by default"},
 };
 
 }  // namespace
@@ -126,10 +122,10 @@ constexpr std::array kBesideVerbs{
 std::span<const StepKey> keys_beside_verbs() {
   static const std::vector<StepKey> kKeys = [] {
     std::vector<StepKey> keys{kBesideVerbs.begin(), kBesideVerbs.end()};
-    // Not a constant: moment_words() makes its words.
-    keys.push_back(StepKey{
-        "at", word_shape(moment_words()), field<&CrashArgs::trigger>,
-        "The crash does not come now, but right before or after the next effect of this kind"});
+    // Added here because moment_words() is built at run time.
+    keys.push_back(
+        StepKey{"at", word_shape(moment_words()), field<&CrashArgs::trigger>,
+                "Defers the crash until right before or after the next effect of this kind"});
     return keys;
   }();
   return kKeys;

@@ -1,5 +1,5 @@
-// What a script can do: a row for each verb. Parser, writer, schema and story read these rows, and
-// a run does what they say.
+// The table of script verbs (step types). The parser, the writer, the schema and the runner are all
+// driven by it.
 //
 // A new verb is an enumerator of Verb and a row in the file of its topic, beside its code.
 #pragma once
@@ -28,7 +28,7 @@ struct StepText {
   [[nodiscard]] bool has(std::string_view key) const { return value.find(key) != nullptr; }
   /// An error at this key, or at the step if it has no such key.
   [[nodiscard]] ParseError error(std::string_view key, std::string text) const;
-  /// The error for a verb without `key`; `instead` names a key that would do too.
+  /// The error for a missing argument `key`; `instead` names an accepted alternative.
   [[nodiscard]] ParseError lacks(std::string_view key, std::string_view instead = {}) const;
 };
 
@@ -67,19 +67,19 @@ struct VerbOptions {
   /// Where the value of the verb itself is stored.
   StepMember (*value)(Step& step) = field<&Step::nodes>;
   KeyNames needs = {};     // required arguments
-  KeyNames may_have = {};  // keys that it may have; verb_rows() adds "optional"
+  KeyNames may_have = {};  // optional arguments; verb_rows() adds "optional"
   /// Validation beyond the schema; may be null.
   std::optional<ParseError> (*wrong)(const StepText& text) = nullptr;
   bool (*is_fault)(const Step& step) = never;
-  /// The line of the story before the step: "cut" makes "cut: 1 -> 2". Empty: `tell` makes the
-  /// line, or there is none, because the story shows the step anyway.
+  /// The prefix of the line printed before the step: "cut" gives "cut: 1 -> 2". If empty, `tell`
+  /// formats the line; if that is null too, no line is printed.
   std::string_view story = {};
   std::string (*tell)(const RunState& run, const Step& step) = nullptr;
   /// The runner compares the world before and after the step, and reports it if nothing changed.
   bool needs_effect = false;
 };
 
-/// Executes a step. False: there is a violation, run.violation. It may be an error in the scenario.
+/// Executes a step. On a violation or a script error, sets run.violation and returns false.
 using VerbHandler = bool (*)(RunState& run, const Step& step);
 
 struct VerbRow : VerbOptions {
@@ -104,7 +104,7 @@ const std::vector<VerbRow>& verb_rows();
 /// REQUIRES: verb is not none.
 const VerbRow& row_of(Verb verb);
 
-/// The line of the story before `step`; empty: there is none.
+/// Returns the story line to print before `step`, or "" for none.
 std::string telling(const RunState& run, const Step& step);
 
 /// The nodes that `step` names, in its order; "all" is every node.
@@ -113,7 +113,7 @@ std::vector<NodeId> nodes_of(const RunState& run, const Step& step);
 std::vector<std::pair<NodeId, NodeId>> links_of(const RunState& run, const Step& step);
 /// The first node that `step` names.
 NodeId node_of(const RunState& run, const Step& step);
-/// In the words of a story: "n1, n2 (old)", "all"; "1 -> 2".
+/// Format the step's targets for a story: "n1, n2 (old)", "all" or "1 -> 2".
 std::string print_nodes(const RunState& run, const Step& step);
 std::string print_links(const Step& step);
 

@@ -1,4 +1,4 @@
-// Verbs that drive disks: operation by operation and read by read, with failures and full disks.
+// Verbs that hold, complete or fail individual disk operations, and that fill disks.
 #include <array>
 
 #include <fmt/format.h>
@@ -34,7 +34,7 @@ std::optional<ParseError> wrong_finish(const StepText& text) {
   return std::nullopt;
 }
 
-/// Finishes the oldest operation that fits, first in the log lane. False: none waits.
+/// Completes the oldest matching operation, log lane first. Returns false if none is held.
 bool finish_oldest(RunState& run, const Step& step) {
   const auto& wanted = step.args<FinishArgs>();
   const NodeId node = node_of(run, step);
@@ -54,7 +54,7 @@ std::string operation_of(const Step& step) {
   return wanted.operation.empty() ? "disk operation" : wanted.operation;
 }
 
-// Each operation that is done may cause another. The bound ends the loop if a broken core never
+// Completing an operation may start another, so the loop is bounded in case a buggy node never
 // stops.
 bool do_finish(RunState& run, const Step& step) {
   constexpr int kOperationsMax = 10'000;
@@ -81,7 +81,7 @@ std::string tell_finish(const RunState& run, const Step& step) {
 
 std::optional<ParseError> wrong_finish_read(const StepText& text) {
   if (text.has("file") || !text.has("byte")) return std::nullopt;
-  return text.error("byte", "beside \"finish_read\", \"byte\" needs \"file\"");
+  return text.error("byte", "with \"finish_read\", \"byte\" needs \"file\"");
 }
 
 bool do_finish_read(RunState& run, const Step& step) {
@@ -108,13 +108,13 @@ std::string tell_finish_read(const RunState& run, const Step& step) {
 
 std::optional<ParseError> wrong_fail(const StepText& text) {
   if (!text.has("file") && text.has("byte")) {
-    return text.error("byte", "beside \"fail\", \"byte\" needs \"file\"");
+    return text.error("byte", "with \"fail\", \"byte\" needs \"file\"");
   }
   if (text.step.args<FailArgs>().operation == name_of(DiskActionKind::read)) return std::nullopt;
   for (const std::string_view key : {"file", "bytes"}) {
     if (text.has(key)) {
       return text.error(key,
-                        fmt::format("beside \"fail\", \"{}\" needs \"operation\": \"read\"", key));
+                        fmt::format("with \"fail\", \"{}\" needs \"operation\": \"read\"", key));
     }
   }
   return std::nullopt;
@@ -163,20 +163,20 @@ bool do_lie(RunState& run, const Step& step) {
 
 constexpr std::array kVerbsOfDisks{
     verb_row(Verb::hold_disk, "hold_disk", kNodes, do_hold_disk,
-             "Disk operations of these nodes wait from now on",
+             "Holds these nodes' disk operations from now on",
              {.story = "disk operations wait", .needs_effect = true}),
     verb_row(Verb::release_disk, "release_disk", kNodes, do_hold_disk,
-             "Disk operations of these nodes wait no longer",
+             "Releases these nodes' held disk operations",
              {.story = "disk operations resume", .needs_effect = true}),
     verb_row<FinishArgs>(
         Verb::finish, "finish", kNode, do_finish,
-        "The oldest disk operation that waits in a lane of this node is done",
+        "Completes this node's oldest held disk operation",
         {.may_have = {"operation", "lane", "all", "error"},
          .wrong = wrong_finish,
          .is_fault = [](const Step& step) { return !step.args<FinishArgs>().error.empty(); },
          .tell = tell_finish}),
     verb_row<FinishReadArgs>(Verb::finish_read, "finish_read", kNode, do_finish_read,
-                             "The oldest waiting read of this node is done; with \"file\", the "
+                             "Completes this node's oldest held read; with \"file\", the "
                              "oldest one that starts at \"byte\"",
                              {.may_have = {"file", "byte", "number"},
                               .wrong = wrong_finish_read,

@@ -78,9 +78,8 @@ std::vector<MessageFilter> filters_of(const RunState& run, const Step& step) {
   return filters;
 }
 
-/// Which of `numbers` was recorded: the oldest with the same bytes; else the one with the same
-/// number among those of its type on its link; else the newest, because most messages arrive soon
-/// after they were sent.
+/// Finds the recorded message among `numbers`. Prefers the oldest with the same bytes, then the one
+/// with the same sequence number, and finally the newest, because most messages arrive promptly.
 u64 the_recorded(const RunState& run, const MessageArgs& wanted, std::span<const u64> numbers) {
   const HeldMessage* equal = nullptr;
   std::optional<u64> counted;
@@ -199,8 +198,7 @@ bool do_with_messages(RunState& run, const Step& step) {
   return true;
 }
 
-// Each message that arrives may cause another. The bound ends the loop if a broken core never
-// stops.
+// Delivering a message may cause another, so the loop is bounded in case a buggy node never stops.
 bool do_exchange(RunState& run, const Step& step) {
   constexpr int kMessagesMax = 1000;
   const std::vector<NodeId> nodes = nodes_of(run, step);
@@ -262,8 +260,8 @@ bool do_hear_stream(RunState& run, const Step& step) {
     }
     if (run.controls().hear_stream(node, peer, up)) continue;
     return run.mistake(
-        step, fmt::format("{} cannot hear that its stream with {} is {}", run.bindings.print(node),
-                          run.bindings.print(peer), up ? "up" : "down"));
+        step, fmt::format("{} cannot be notified that its stream to {} is {}",
+                          run.bindings.print(node), run.bindings.print(peer), up ? "up" : "down"));
   }
   return true;
 }
@@ -308,12 +306,12 @@ constexpr std::array kVerbsOfMessages{
          .wrong = wrong_pick,
          .is_fault = always,
          .tell = tell_message}),
-    verb_row(Verb::exchange, "exchange", kNodes, do_exchange,
-             "All waiting messages between these nodes arrive, and so do those that they send each "
-             "other then, until none waits",
-             {.story = "exchange of messages"}),
+    verb_row(
+        Verb::exchange, "exchange", kNodes, do_exchange,
+        "Delivers held messages between these nodes, including newly sent ones, until none is left",
+        {.story = "exchange of messages"}),
     verb_row<MessageArgs>(Verb::hold, "hold", kMessage, do_hold,
-                          "Messages of this type wait from now on",
+                          "Holds messages of this type from now on",
                           {.value = field<&MessageArgs::type>,
                            .may_have = {"link"},
                            .tell = tell_message,
@@ -326,17 +324,17 @@ constexpr std::array kVerbsOfMessages{
          .wrong = wrong_pick,
          .tell = tell_message}),
     verb_row<MessageArgs>(Verb::release, "release", kMessage, do_release,
-                          "Messages of this type wait no longer, and those that waited arrive",
+                          "Stops holding messages of this type, and delivers the held ones",
                           {.value = field<&MessageArgs::type>,
                            .may_have = {"link"},
                            .tell = tell_message,
                            .needs_effect = true}),
     verb_row(Verb::stream_up, "stream_up", kLinks, do_hear_stream,
-             "The second node hears that its stream with the first is up; if there is no stream, "
+             "Notifies the second node that its stream to the first is up; if there is no stream, "
              "it is opened",
              {.value = field<&Step::links>, .story = "stream up"}),
     verb_row(Verb::stream_down, "stream_down", kLinks, do_hear_stream,
-             "The second node hears that its stream with the first is down; if the stream is up, "
+             "Notifies the second node that its stream to the first is down; if the stream is up, "
              "it breaks",
              {.value = field<&Step::links>, .story = "stream down"}),
 };

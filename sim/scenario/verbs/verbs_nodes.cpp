@@ -1,4 +1,4 @@
-// Verbs that end, start and stop processes, and those of deadlines and clocks.
+// Verbs that crash, restart and pause processes, and that control timers and clocks.
 #include <array>
 
 #include <fmt/format.h>
@@ -11,7 +11,7 @@
 namespace snowflk::sim::scenario {
 namespace {
 
-// ---- Processes end ----------------------------------------------------------------------------
+// ---- Crashes ----------------------------------------------------------------------------------
 
 Unsynced unsynced_of(const CrashArgs& crash) {
   if (!crash.keep.empty()) return Unsynced::chosen;
@@ -32,7 +32,7 @@ void crash_now(RunState& run, const CrashArgs& crash, NodeId node, CrashKind kin
   }
 }
 
-/// The trigger is "before sync" or the like.
+/// Arms a crash that fires at the step's trigger, such as "before sync".
 void crash_later(RunState& run, const Step& step, NodeId node, CrashKind kind) {
   const auto& crash = step.args<CrashArgs>();
   const Trap trap{.node = node,
@@ -128,7 +128,8 @@ bool do_leave_out(RunState& run, const Step& step) {
   SNOWFLK_ASSERT(fault.has_value());  // The parser rejects other words.
   for (const NodeId node : nodes_of(run, step)) {
     if (run.world.is_left_out(node)) {
-      return run.mistake(step, fmt::format("{} is left out already", run.bindings.print(node)));
+      return run.mistake(step,
+                         fmt::format("{} already has a permanent fault", run.bindings.print(node)));
     }
     run.controls().leave_out(node, *fault);
     if (!run.settle()) return false;
@@ -262,7 +263,8 @@ constexpr std::array kVerbsOfProcesses{
                          .is_fault = always,
                          .tell = tell_crash}),
     verb_row(Verb::stop, "stop", kNodes, do_process,
-             "Tells these nodes to leave cleanly, as SIGTERM does: a leader steps down, and a node "
+             "Tells these nodes to shut down gracefully, as SIGTERM does: a leader steps down, and "
+             "a node "
              "goes down once its clients are answered and its data is durable",
              {.is_fault = always, .needs_effect = true}),
     verb_row<RestartArgs>(
@@ -277,7 +279,7 @@ constexpr std::array kVerbsOfProcesses{
 
 constexpr std::array kVerbsOfNodes{
     verb_row<LeaveOutArgs>(Verb::leave_out, "leave_out", kNodes, do_leave_out,
-                           "These nodes get a fault that lasts: it is not healed in the end, and "
+                           "These nodes get a permanent fault: it is never healed, and "
                            "the others must converge without them",
                            {.needs = {"how"}, .is_fault = always, .tell = tell_leave_out}),
     verb_row<CrashArgs>(Verb::upgrade, "upgrade", kNodes, do_upgrade,
@@ -292,7 +294,7 @@ constexpr std::array kVerbsOfNodes{
                           "records, as snowflk merge does",
                           {.may_have = {"up_to"}, .story = "told to merge", .needs_effect = true}),
     verb_row<WakeArgs>(Verb::wake, "wake", kNode, do_wake,
-                       "The next deadline of this node passes, whatever it is for",
+                       "Fires this node's next timer, of whatever kind",
                        {.story = "next deadline passes", .needs_effect = true}),
     verb_row<ClockArgs>(
         Verb::drift, "drift", kNode, do_clock,

@@ -158,8 +158,8 @@ std::span<const VerbRow> verbs_of_time() {
                            {.value = field<&RedrawArgs::seed>, .tell = describe_redraw}),
       verb_row<IntervalArgs>(
           Verb::chaos, "chaos", kDuration, do_chaos,
-          "From now on, random crashes, power cuts, pauses and partitions come at this mean "
-          "interval, and no other class of faults does. 0s: none comes",
+          "From now on, random crashes, power cuts, pauses and partitions occur at this mean "
+          "interval, and no other random faults do. 0s disables them",
           {.value = field<&IntervalArgs::interval>,
            .wrong = wrong_chaos,
            .is_fault = is_chaos_on,

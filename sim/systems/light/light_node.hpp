@@ -1,5 +1,6 @@
-// A light node has stable storage without files, and a small state machine. It takes the inputs of
-// a full node and has the same kinds of effects. A derived class adds the protocol.
+// A light node replaces Bitcask and the key-value store with in-memory stable storage and a minimal
+// state machine, which makes runs much cheaper. It has the same inputs and effects as a full node.
+// A derived class adds the protocol.
 #pragma once
 
 #include <array>
@@ -35,7 +36,7 @@ class LightNode : public SimNode {
   [[nodiscard]] std::vector<std::byte> command_at(const Disk& disk, LogIndex index) const override;
 
   [[nodiscard]] const StableStorage& storage() const { return storage_; }
-  /// When it last got a frame from `peer`, by its own clock.
+  /// The local time at which this node last received a frame from `peer`.
   [[nodiscard]] Instant heard_at(NodeId peer) const { return heard_at_[peer.value - 1]; }
 
  protected:
@@ -47,7 +48,8 @@ class LightNode : public SimNode {
   /// Ends each step, and returns the next deadline.
   virtual Instant settle(const LightStep& step) = 0;
 
-  /// Refuses a write, or calls `append` and lets the client wait for its entry. REQUIRES: view().
+  /// Rejects the write unless this node is the leader. Otherwise calls `append`, and replies once
+  /// the entry is applied. REQUIRES: view() has a value.
   void propose(const LightStep& step, const node::ClientRequest& request,
                const std::function<void()>& append);
   [[nodiscard]] Registers& registers() { return registers_; }

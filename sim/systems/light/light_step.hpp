@@ -1,4 +1,4 @@
-// What the parts of a light node borrow for one step.
+// The context passed to a light node's components. Valid for one step.
 #pragma once
 
 #include <string>
@@ -13,7 +13,7 @@ struct LightStep {
   Instant now;
   const node::Options& options;
   StableStorage& storage;
-  std::vector<std::string>& commands;  // of the log in memory, by index - 1
+  std::vector<std::string>& commands;  // the in-memory log's commands, by index - 1
   node::EffectsWriter& writer;
   node::Effects& effects;
 

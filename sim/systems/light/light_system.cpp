@@ -53,7 +53,8 @@ void LightSystem::restrict_options(WorldOptions& options) const {
 std::optional<std::string> LightSystem::unsupported_option(const WorldOptions& options) const {
   const kv::Service& service = kv::service_of(options.type);
   if (service.type() != nullptr) {
-    return fmt::format("protocol nodes cannot replicate {}: that needs full nodes", service.name());
+    return fmt::format("Raft-only nodes cannot replicate {}: that needs full nodes",
+                       service.name());
   }
   WorldOptions possible = options;
   restrict_options(possible);
@@ -68,8 +69,8 @@ std::optional<std::string> LightSystem::unsupported_option(const WorldOptions& o
   find_difference(options.workload, possible.workload, key);
   find_difference(options.node, possible.node, key);
   if (key.empty()) return std::nullopt;
-  return fmt::format("\"{}\" is not for {}", key,
-                     options.user_code != nullptr ? options.user_code->name : "protocol nodes");
+  return fmt::format("\"{}\" is not supported by {}", key,
+                     options.user_code != nullptr ? options.user_code->name : "Raft-only nodes");
 }
 
 bool LightSystem::ignores_option(std::string_view name) const {
@@ -106,7 +107,7 @@ std::vector<LeftOut> LightSystem::draw_left_out(World& world) const {
   return draw_minority(world, {LastingFault::disk_full, LastingFault::disk_stalled});
 }
 
-// Their runs are much cheaper than those of full nodes.
+// Light nodes run much faster than full nodes, so searches can afford more runs.
 SearchTuning LightSystem::tuning() const {
   return {.has_profiles = false,
           .steps_per_work_unit = 3,

@@ -1,4 +1,4 @@
-// What the systems of light nodes share. They have no files, no operator and no versions.
+// The base class of systems with light nodes, which have no files, operator actions or upgrades.
 #pragma once
 
 #include "core/kv/service.hpp"

@@ -24,7 +24,7 @@ bool leader_stays(RunState& run, EventId calm_since) {
   return !run.violation;
 }
 
-/// Empty if all nodes are in the term of one leader, and follow.
+/// Returns "" if all healthy nodes are followers in the leader's term, or else the reason.
 std::string lack_of_leader(const World& world) {
   const NodeId leader = world.leader();
   if (leader.nobody()) return "there is no leader";
@@ -32,7 +32,8 @@ std::string lack_of_leader(const World& world) {
     if (node == leader || !is_in_core(world, node)) continue;
     const auto raft = world.raft(node);
     if (raft && raft->term == leading_term(world) && raft->role == raft::Role::follower) continue;
-    return "n" + text_of(node) + " is no follower in the term of the leader, n" + text_of(leader);
+    return "n" + text_of(node) + " is not a follower in the term of the leader, n" +
+           text_of(leader);
   }
   return {};
 }

@@ -5,8 +5,8 @@
 
 namespace snowflk::sim::scenario {
 
-/// The cluster must elect a leader, pass `serves`, and keep that leader. False: there is a
-/// violation.
+/// Checks that the cluster elects a leader, passes `serves`, and keeps that leader. Returns false
+/// on a violation.
 bool light_raft_converges(RunState& run, VirtualTime limit, bool (*serves)(RunState&, VirtualTime));
 
 }  // namespace snowflk::sim::scenario

@@ -17,7 +17,7 @@ namespace snowflk::sim {
 /// A decoded GET or SET. Its views point into the command's bytes.
 struct RegisterCall {
   std::string_view key;
-  std::optional<std::string_view> value;  // nothing: it is a GET
+  std::optional<std::string_view> value;  // nullopt for a GET
 };
 /// Returns nullopt unless `command` is a GET or a plain SET.
 std::optional<RegisterCall> register_call_in(Bytes command);
@@ -33,7 +33,7 @@ class Registers {
     Asker asker;
     std::string command;
     Term term;
-    LogIndex after;       // The log ended here before the proposal.
+    LogIndex after;       // the last log index before the proposal
     bool in_log = false;  // A user's Raft may append it later, or never.
     SNOWFLK_STATE(asker, command, term, after, in_log);
   };
@@ -42,7 +42,7 @@ class Registers {
     std::string key;
     raft::ReadId id;
     Instant deadline;
-    std::optional<LogIndex> index{};  // nothing: Raft has not confirmed one yet
+    std::optional<LogIndex> index{};  // the read index, once Raft has confirmed it
     SNOWFLK_STATE(asker, key, id, deadline, index);
   };
 
@@ -51,7 +51,7 @@ class Registers {
   void wait(Proposal proposal) { proposals_.push_back(std::move(proposal)); }
   void wait(Read read) { reads_.push_back(std::move(read)); }
   void on_outcome(const LightStep& step, const raft::ReadOutcome& outcome);
-  /// Applies all committed entries, and answers what can be answered.
+  /// Applies all committed entries, and replies to the requests that are now complete.
   void advance(const LightStep& step, const RaftView& raft) {
     while (applied_ < raft.commit) apply_next(step, *raft.log);
     if (!reads_.empty()) answer_reads(step);

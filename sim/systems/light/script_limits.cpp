@@ -1,4 +1,4 @@
-// What a scenario cannot ask of light nodes.
+// Rejects the scenario features that light nodes do not support.
 #include <algorithm>
 #include <array>
 
@@ -20,7 +20,7 @@ constexpr auto kLightVerbs = [] {
                     intercept, chaos};
 }();
 
-/// The key of the step that needs full nodes; empty: none does.
+/// Returns a key of the step that requires full nodes, or "".
 std::string_view key_for_full_nodes(const scenario::Step& step) {
   if (std::ranges::count(kLightVerbs, step.verb) == 0) return name_of(step.verb);
   if (step.verb == scenario::Verb::finish && !step.args<scenario::FinishArgs>().error.empty()) {
@@ -42,7 +42,7 @@ std::string_view key_for_full_nodes(const scenario::Step& step) {
 }
 
 std::string needs_full_nodes(std::string_view key) {
-  return fmt::format("\"{}\" needs full nodes, and this scenario has protocol nodes", key);
+  return fmt::format("\"{}\" needs full nodes, but this scenario runs in protocol mode", key);
 }
 
 }  // namespace

@@ -35,16 +35,16 @@ class StableStorage {
   /// A change of the hard state, of the log, or of a named value.
   struct Write {
     raft::HardState hard_state{};
-    LogIndex first{};  // `entries` replace the log from here on; 0: it changes the hard state.
+    LogIndex first{};  // `entries` replace the log from this index; 0 if the log is unchanged
     std::vector<StoredEntry> entries{};
     std::optional<std::string> name{};
-    std::optional<std::string> value{};  // nothing: the name is removed
+    std::optional<std::string> value{};  // nullopt deletes `name`
     SNOWFLK_STATE(hard_state, first, entries, name, value);
   };
   /// Starts a write and returns its sequence number (ticket), from 1 in each incarnation.
   /// REQUIRES: it leaves no gap after last_written().
   u64 begin(Write write);
-  /// The write is durable at once. It overtakes only writes that change something else.
+  /// Writes synchronously. Pending writes of the same kind (log or other) become durable first.
   void store(Write write);
   /// Asks for a sync of all writes so far, unless one is in flight.
   void sync(node::Effects& effects);
@@ -54,7 +54,7 @@ class StableStorage {
   void fork(u64 number) { crashes_.fork(number); }
 
   [[nodiscard]] u64 ticket() const { return ticket_; }
-  /// The last ticket whose sync has ended.
+  /// The sequence number of the last synced write.
   [[nodiscard]] u64 synced_ticket() const { return synced_; }
   /// Where the log ends once all writes are durable.
   [[nodiscard]] LogIndex last_written() const { return last_written_; }
@@ -77,10 +77,10 @@ class StableStorage {
   std::vector<StoredEntry> log_;
   std::map<std::string, std::string> values_;
   LogIndex commit_index_;
-  Ring<Write> pending_;  // The last has the ticket `ticket_`.
+  Ring<Write> pending_;  // oldest first; the newest has sequence number `ticket_`
   LogIndex last_written_;
   u64 ticket_ = 0;
-  u64 syncing_ = 0;  // the last ticket of the latest sync
+  u64 syncing_ = 0;  // the last write that the latest sync covers
   u64 synced_ = 0;
   u64 syncs_ = 0;
   Prng crashes_;

@@ -10,7 +10,7 @@ u32 claimed_count(u32 claim, u32 nodes) {
 }
 
 void limit_network(const stores::Survives& survives, NetworkOptions& network) {
-  network.flip_ppm = 0;  // For a store, that is only another loss.
+  network.flip_ppm = 0;  // Corrupt frames are dropped, so a bit flip would only add loss.
   if (!survives.loss) network.loss_ppm = network.queue_max = 0;
   if (!survives.duplicates) {
     network.duplicate_ppm = network.straggler_ppm = network.late_answer_ppm = 0;

@@ -27,10 +27,10 @@ class FaultModelMonitor {
 
  private:
   struct Sent {
-    u64 frame = 0;  // its hash, plus the event that has sent it
+    u64 frame = 0;  // identifies the message: frame hash plus sending event
     VirtualTime at;
     u32 start = 0;        // the sender's incarnation
-    bool is_owed = true;  // false: its receiver has been down since
+    bool is_owed = true;  // false if the receiver has been down since the send
   };
   struct Timer {
     Instant due = kNever;

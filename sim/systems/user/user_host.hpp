@@ -27,7 +27,7 @@ class UserHost final : public protocol::Host {
   void lend(const LightStep* step);
   void end_timer() { state_.deadline = kNever; }
   void rewind(const State& earlier) { state_ = earlier; }
-  /// What it has sent and written since lend(), each followed by "; ".
+  /// A transcript of the sends and writes since lend(), each followed by "; ".
   [[nodiscard]] const std::string& answer() const { return answer_; }
   /// The first index that was written since the last call; 0: none.
   LogIndex take_first_written() { return std::exchange(first_written_, {}); }
@@ -48,7 +48,7 @@ class UserHost final : public protocol::Host {
   u64 write_vote(u64 term, u32 vote) override;
   u64 write_entries(u64 first, std::span<const protocol::Entry> entries) override;
 
-  // The host of a store builds on these.
+  // Used by StoreServer to implement stores::Host.
   /// Counts a call. Returns false if it must be ignored: outside a step, or after a violation.
   [[nodiscard]] bool takes_call();
   /// REQUIRES: a step is attached.

@@ -11,7 +11,7 @@
 namespace snowflk::sim {
 namespace {
 
-/// "on_timeout()" for a class, "its answer to a timeout" for a program.
+/// Names a callback for error messages, in terms of a C++ class or of an external program.
 const char* name_of_call(UserCall::Kind kind, const AnyProtocol& code) {
   constexpr std::array kOfClass{"its constructor", "on_message()", "on_timeout()",
                                 "on_proposal()",   "on_written()", "on_request()"};
@@ -54,7 +54,7 @@ Finding UserInstance::guarded(const char* place, const Call& call) {
   if (call_guard() == nullptr) {
     attempt();
   } else if (Finding died = call_guard()(std::cref(attempt))) {
-    std::ignore = server_.release();  // It has stopped within a call, so it must not run again.
+    std::ignore = server_.release();  // Leak the object: it was interrupted mid-call.
     died->sentence += fmt::format(" in {}", place);
     return died;
   }

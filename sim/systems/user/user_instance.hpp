@@ -13,15 +13,15 @@
 
 namespace snowflk::sim {
 
-/// What differs between the interfaces that a user's code can implement.
+/// The hooks that differ between a user's Raft and a user's store.
 class UserBinding {
  public:
   virtual std::unique_ptr<AnyServer> start_server(UserHost& host) = 0;
   /// Passes on a client's command.
   virtual void submit(AnyServer& server, UserHost& host, const UserCall& call) = 0;
-  /// Adds to a finished call what the server now reports of itself.
+  /// Records the server's status in a completed call.
   virtual void read_status(const AnyServer& /*server*/, UserCall& /*call*/) {}
-  /// Calls `repeat`, and hides from the world what the repeated calls do.
+  /// Calls `repeat` to replay earlier calls, and discards their visible side effects.
   virtual Finding while_repeating(const std::function<Finding()>& repeat) { return repeat(); }
 
   UserBinding& operator=(const UserBinding&) = delete;
@@ -32,7 +32,7 @@ class UserBinding {
   ~UserBinding() = default;
 };
 
-/// It never moves, because the user's object may keep its Host.
+/// Not movable, because the user's object may keep a reference to its Host.
 class UserInstance {
  public:
   UserInstance(const LightStep& step, u64 entropy, const AnyProtocol& code);

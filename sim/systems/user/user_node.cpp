@@ -98,7 +98,7 @@ void note_user_properties(const StepView& view) {
 }
 
 void UserNode::walk(state::Visitor& visitor) const {
-  walk_around(visitor, false);  // It has no core/raft.
+  walk_around(visitor, false);  // `false` is a placeholder for the absent Raft core.
   if (!instance_) return;
   walk_shown(visitor);
   state::walk_member<true>(visitor, "host", instance_->host().state());

@@ -35,9 +35,9 @@ class UserNode : public LightNode, protected UserBinding {
   /// Reports the writes that have completed.
   Instant settle(const LightStep& step) override;
 
-  /// Follows the calls for one input. `from`: the sender, if that was a message.
+  /// Runs after the callbacks for one input. `from` is the sender if the input was a message.
   virtual void after_calls(const LightStep& /*step*/, NodeId /*from*/) {}
-  /// The simulator cannot see inside the user's object, so this walks what the object has shown.
+  /// Visits the state that the user's object has reported; its internals are opaque.
   virtual void walk_shown(state::Visitor& visitor) const = 0;
 
   // After a failure, these two do nothing.

@@ -1,4 +1,4 @@
-// What the systems that run a user's code share. The code is a class, or a program behind `--node`.
+// The base class of systems that run user code: a C++ class, or an external program (`--node`).
 #pragma once
 
 #include "sim/base/user/user_call.hpp"

@@ -22,7 +22,7 @@ u32 nodes_where(const World& world, const Holds& holds) {
   return set;
 }
 
-/// "2 of 5 nodes (n1, n4)"
+/// Formats a node set for a violation message: "only 2 of 5 nodes (n1, n4)".
 std::string share_text(const World& world, u32 set) {
   std::vector<std::string> names;
   for (const NodeId node : world.nodes()) {
@@ -149,7 +149,7 @@ Finding AnyRaftSteps::committed(const World& world, const StepView& view) const 
   if (term == view.term || std::cmp_equal(std::popcount(holders), world.size())) {
     return std::nullopt;
   }
-  // Its commit index may lag behind an entry of its own term that a majority has.
+  // The commit is also safe if a majority has a later entry from the leader's own term.
   LogIndex own = view.commit;
   while (own < view.log->last_index() && view.log->term_at(own) != view.term) own = own.next();
   if (world.is_majority(holding(world, own, view.term))) return std::nullopt;

@@ -1,5 +1,5 @@
-// Checks single steps of a user's Raft by the logs and votes of all nodes. So a wrong step fails at
-// once, and not only if further faults follow it. No rule here needs to read a message.
+// Checks each step of a user's Raft against the logs and votes of all nodes, so that a bug is
+// caught before further faults turn it into data loss. Message contents are not verified.
 //
 // A Raft that stores no votes or no entries yet is checked against its memory alone.
 #pragma once
@@ -15,7 +15,7 @@ class World;
 
 class AnyRaftSteps {
  public:
-  /// Returns all that the step has broken, because some of it may be waived.
+  /// Returns all of the step's violations, because some may be waived.
   std::vector<Violation> observe(const World& world, const StepView& view);
 
  private:
@@ -25,7 +25,7 @@ class AnyRaftSteps {
     friend auto operator<=>(const Position&, const Position&) = default;
   };
   struct Candidacy {
-    std::optional<Position> log_end;  // Nothing: the candidate has not shown its own vote.
+    std::optional<Position> log_end;  // unset until the candidate reports voting for itself
     u32 voters = 0;
     bool has_won = false;
   };

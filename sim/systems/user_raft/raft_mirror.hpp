@@ -13,8 +13,8 @@ namespace snowflk::sim {
 class RaftMirror {
  public:
   Finding start(const LightStep& step, const AnyServer& server, Incarnation incarnation);
-  /// `from`: the sender of the message that the call took. `written`: the first index that the
-  /// call wrote. Each may be 0.
+  /// Refreshes the mirror after a callback. `from` is the sender of the handled message, and
+  /// `written` the first log index written; each is 0 if there is none.
   Finding update(const LightStep& step, const AnyServer& server, NodeId from, LogIndex written);
 
   [[nodiscard]] RaftView view() const { return {role_, term_, vote_, leader_, commit_, &log_}; }
@@ -25,7 +25,7 @@ class RaftMirror {
 
  private:
   [[nodiscard]] Finding check(const LightStep& step, const protocol::Status& status) const;
-  /// Returns whether it has become leader.
+  /// Updates the role, term, vote and leader. Returns true if the node just became leader.
   bool take_role(const LightStep& step, const protocol::Status& status, NodeId from);
   LogIndex last_unchanged(const LightStep& step, const AnyServer& server,
                           const protocol::Status& status, LogIndex written);

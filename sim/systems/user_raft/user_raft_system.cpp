@@ -80,9 +80,8 @@ class UserRaftSystem final : public UserSystem {
     return tuning;
   }
 
-  /// Leaders are deposed and come back. A user's Raft may append no no-ops, so its logs diverge
-  /// only if clients write to each leader. Other faults would end most of these leader changes
-  /// early.
+  /// Forces frequent leader changes. A user's Raft may append no no-ops, so logs diverge only if
+  /// clients write to each leader. Other faults would cut most of these leader changes short.
   void apply_profile(u32 number, WorldOptions& options) const override {
     Prng prng = stream_of(number, 0, Stream::hunt);
     options = swarm::calmed(options);
@@ -99,7 +98,7 @@ class UserRaftSystem final : public UserSystem {
     const std::string rule{paper_rule_of(violation.property)};
     return violation.details + (rule.empty() ? "" : "the rule in the paper: " + rule + '\n');
   }
-  // It need not report its pre-votes.
+  // A user's Raft need not report its pre-votes.
   [[nodiscard]] bool reports_election_timeouts() const override { return false; }
 
  protected:

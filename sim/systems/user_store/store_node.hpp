@@ -25,7 +25,7 @@ class StoreNode final : public UserNode {
   // store_phrases.cpp
   [[nodiscard]] NodeStatus status() const override { return {.keys = front_.fields.size() + 1}; }
   void describe_role(story::Actor& actor) const override;
-  /// "label", and each field with a dot before its name.
+  /// Returns the values from show(): "label", and each field under the key ".NAME".
   [[nodiscard]] std::vector<PrintableKey> keys(const Disk& disk, u32 most) const override;
   [[nodiscard]] StepNotes notes(const StepRecord& record) const override;
   [[nodiscard]] std::vector<std::string> describe_actions(const StepRecord& record,

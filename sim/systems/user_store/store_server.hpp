@@ -22,7 +22,7 @@ class StoreServer final : public AnyServer, private stores::Host {
   [[nodiscard]] std::string_view printed() const override { return printed_; }
   [[nodiscard]] bool is_lost() const override { return node_->is_lost(); }
   [[nodiscard]] std::unique_ptr<AnyServer> copy() const override { return nullptr; }
-  // A store shows no log.
+  // Unused: a store exposes no Raft log.
   void on_proposal(protocol::Host&, std::string_view) override {}
   [[nodiscard]] protocol::Status status() const override { return {}; }
   void read_entry(u64, protocol::Entry&) const override {}
@@ -57,7 +57,7 @@ class StoreServer final : public AnyServer, private stores::Host {
   std::deque<std::pair<std::string, std::string>> to_itself_;
   std::deque<std::string> writing_;  // the names, in the order of their writes
   std::string printed_;
-  std::unique_ptr<AnyStoreNode> node_;  // It is destroyed first, because it may keep its host.
+  std::unique_ptr<AnyStoreNode> node_;  // Destroyed first, because it may refer to this host.
 };
 
 }  // namespace snowflk::sim

@@ -5,7 +5,7 @@
 
 namespace snowflk::sim::scenario {
 
-/// False: there is a violation.
+/// Runs this liveness check. Returns false on a violation.
 bool store_serves(RunState& run, VirtualTime limit);
 
 }  // namespace snowflk::sim::scenario

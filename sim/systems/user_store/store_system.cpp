@@ -82,7 +82,7 @@ class StoreSystem final : public UserSystem {
 
   [[nodiscard]] SearchTuning tuning() const override {
     SearchTuning tuning = UserSystem::tuning();
-    tuning.prefers_new_seeds = true;  // A store shows few of its states.
+    tuning.prefers_new_seeds = true;  // A black-box store gives little coverage feedback.
     tuning.shrinks_order = tuning.shrinks_by_random_edits = true;
     return tuning;
   }
@@ -126,7 +126,7 @@ class StoreSystem final : public UserSystem {
   }
   [[nodiscard]] std::string_view standard_expectation() const override { return {}; }
 
-  // A store may rely on its clock, so the time of the whole world passes.
+  // A store may rely on bounded clock drift, so advance time on all nodes until the timer is due.
   [[nodiscard]] bool wake(scenario::RunState& run, const scenario::Step& step,
                           NodeId node) const override {
     constexpr Duration kWaitMax = seconds(3600);

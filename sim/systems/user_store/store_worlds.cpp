@@ -9,7 +9,7 @@ WorldOptions drawn_for_store(WorldOptions options, const AnyProtocol& store) {
   Prng prng = stream_of(options.seed, 1, Stream::swarm_protocol);
   options.chaos = options.chaos / 3;
   FaultOptions& faults = options.faults;
-  // These two classes need a Raft, so their share goes to others.
+  // Two fault classes need a Raft, so reuse their rates for clock jumps and targeted faults.
   faults.clock_jump_every = faults.kind_loss_every * i64{options.nodes};
   if (faults.aimed_every == Duration{0}) faults.aimed_every = faults.coup_every;
   WorkloadOptions& workload = options.workload;
@@ -28,7 +28,7 @@ void focus_on_few_faults(u32 number, WorldOptions& options) {
   options.nodes = prng.chance({1, 4}) ? 5 : 3;
   FaultOptions& faults = options.faults;
   for (const FaultRow& row : kFaultRows) faults.*row.every = Duration{0};
-  // A short fault fits into the flight of a message. A long one outlasts timeouts and leases.
+  // A short fault ends while a message is still in flight. A long one outlasts timeouts and leases.
   const bool is_short = prng.chance({1, 2});
   const Duration length = is_short ? octaves(prng, milliseconds(1), milliseconds(30))
                                    : octaves(prng, milliseconds(300), seconds(1));

@@ -5,7 +5,7 @@
 
 namespace snowflk::sim::swarm {
 
-/// Only clients see the mistakes of a store, so its worlds are short and have busy clients.
+/// Generates short runs with busy clients, because a store's bugs show mainly in client histories.
 WorldOptions drawn_for_store(WorldOptions options, const AnyProtocol& store);
 /// Three or five nodes get one or two classes of faults, and get them often.
 void focus_on_few_faults(u32 number, WorldOptions& options);

@@ -15,7 +15,7 @@ namespace {
 
 std::string type_of(const ValueShape& shape) {
   switch (shape.kind) {
-    case Kind::text: return "text";
+    case Kind::text: return "string";
     case Kind::file: return "name of a file";
     case Kind::digits: return "digits 0 and 1";
     case Kind::boolean: return "true or false";
@@ -23,9 +23,9 @@ std::string type_of(const ValueShape& shape) {
       if (shape.high >= kIndexMax) return "integer";
       return fmt::format("integer, {} to {}", shape.low, shape.high);
     case Kind::duration: return "duration";
-    case Kind::share: return "share";
+    case Kind::share: return "fraction";
     case Kind::word: return fmt::format("`{}`", fmt::join(shape.words, "`, `"));
-    case Kind::scalar: return "text, integer or null";
+    case Kind::scalar: return "string, integer or null";
     case Kind::any: return "any value";
     case Kind::node: return "node";
     case Kind::voter: return "node or 0";
@@ -48,12 +48,12 @@ std::string type_of(const ValueShape& shape) {
 
 std::string meaning_of(const Key& key) {
   std::string meaning{key.means};
-  if (!key.otherwise.empty()) meaning += fmt::format("; {} if left out", key.otherwise);
+  if (!key.otherwise.empty()) meaning += fmt::format("; {} by default", key.otherwise);
   if (key.required) meaning += "; required";
   return meaning;
 }
 
-/// The keys that go with a verb. Empty for any other key of a step.
+/// Describes a verb's required and optional arguments. Returns "" if `verb` is not a verb.
 std::string keys_beside(std::string_view verb) {
   std::string text;
   for (const VerbRow& row : verb_rows()) {

@@ -31,7 +31,7 @@ Json node_number_or_name(int lowest) {
                 Json{{"type", "string"}, {"minLength", 1}});
 }
 
-// The recursion ends: forms are constants, and reference_to() enters each only once.
+// The recursion terminates because reference_to() visits each object schema only once.
 Json map_of(const ValueShape& shape, Definitions& definitions) {
   return Json{{"type", "object"}, {"additionalProperties", schema_of(*shape.element, definitions)}};
 }
@@ -76,7 +76,7 @@ void restrict_step(Json& step) {
 Json reference_to(const Form& form, Definitions& definitions) {
   const std::string name = definition_name(form.name);
   if (!definitions.contains(name)) {
-    definitions[name] = nullptr;  // Reserves its place before the forms that it refers to.
+    definitions[name] = nullptr;  // Insert it before the definitions that it refers to.
     Json object = object_of(form, definitions);
     if (&form == &step_form()) restrict_step(object);
     definitions[name] = std::move(object);
