@@ -200,11 +200,9 @@ const Form& scenario_form() {
            "The seed when the command line gives none; 1 by default"},
           {"swarm", kBoolean, "Generates from the seed all options that this file does not set"},
           {"mode", word_shape(kModeNames),
-           "What a swarm generates: few and mild faults in small clusters (lite); all faults that "
-           "a "
-           "cluster must recover from (swarm); or more than that, where only safety is checked "
-           "(beyond). With protocol, the nodes run Raft alone, also without a swarm. The default "
-           "is swarm"},
+           "What a swarm generates: mild faults in small clusters (lite); all faults that a "
+           "cluster must recover from (swarm, the default); or more, checking only safety "
+           "(beyond). With protocol, the nodes run only Raft, even without a swarm"},
           {"generator", integer_shape(1, i64{kGeneratorVersion}),
            "The version of the generator that draws a swarm; the newest by default"},
           {"by_hand", kByHand, "The event kinds that the script schedules manually"},
@@ -222,8 +220,8 @@ const Form& scenario_form() {
            "as long as the script; 10 s without a script"},
           {"heal", kBoolean,
            "In the end all faults stop, and the cluster must converge; true by default"},
-          {"converge_within", kDuration, "The time limit for convergence after the faults stop",
-           false, snowflk::print(WorldOptions{}.converge_within)},
+          {"converge_within", kDuration, "The time limit for convergence", false,
+           snowflk::print(WorldOptions{}.converge_within)},
           {"network", options_shape<NetworkOptions>(), "Delays and faults of the network"},
           {"disk", options_shape<DiskOptions>(), "Disk latencies and faults"},
           {"clock", options_shape(clock_defaults(kNewestForm), clock_defaults(1)),
