@@ -6,7 +6,7 @@
 namespace snowflk::testing {
 namespace {
 
-TEST_CASE("a sound cluster passes when it is broken by itself") {
+TEST_CASE("a correct cluster passes the chaos test") {
   const std::string tls = GENERATE("", " --tls");
   const Scratch scratch;
   const Ran ran = snowflk(scratch, "demo --chaos 7 --for 2s" + tls, "</dev/null");
@@ -17,7 +17,7 @@ TEST_CASE("a sound cluster passes when it is broken by itself") {
   CHECK(std::filesystem::exists(scratch.path("snowflk-chaos-seed7.html")));
 }
 
-TEST_CASE("what is no seed and no time is refused before a node starts") {
+TEST_CASE("an invalid seed or duration is rejected before a node starts") {
   const Scratch scratch;
   for (const char* const wrong : {"--chaos -3", "--chaos x", "--chaos ''", "--chaos 7 --for 1ms",
                                   "--chaos 7 --for ''", "--for 5s"}) {
@@ -28,7 +28,7 @@ TEST_CASE("what is no seed and no time is refused before a node starts") {
   }
 }
 
-TEST_CASE("a demo that was kept goes on after its directory was moved") {
+TEST_CASE("a saved demo resumes after its directory is moved") {
   const Scratch scratch;
   scratch.file("quit", "quit\n");
   const auto demo = [&](const std::string& directory) {

@@ -205,7 +205,7 @@ TEST_CASE("a backup of a busy node is restored as a new cluster") {
   }
 }
 
-TEST_CASE("nodes that are restored from different backups of equal length begin no cluster") {
+TEST_CASE("nodes that are restored from different backups of equal length do not form a cluster") {
   const testing::Scratch scratch;
   std::vector<std::string> lengths;
   for (const std::string name : {"a", "b"}) {

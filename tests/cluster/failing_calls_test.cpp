@@ -106,7 +106,7 @@ TEST_CASE("writes are acknowledged while the sync of LOG_END hangs or lacks spac
   CHECK(server.serves());
 }
 
-TEST_CASE("a node under load stops at a failed write, names it, and loses nothing") {
+TEST_CASE("a node under load stops at a failed write, reports it, and loses nothing") {
   LoneNode server;
   const FailingCalls calls;
   server.start({"--bootstrap"}, calls.starter());
@@ -131,7 +131,7 @@ TEST_CASE("a node under load stops at a failed write, names it, and loses nothin
   CHECK(judge(load.stop(), server.nodes()).empty());
 }
 
-TEST_CASE("a node under load goes on through calls that are interrupted, short, or refused") {
+TEST_CASE("a node under load tolerates interrupted, short and refused system calls") {
   LoneNode server{{"value_cache: 64KiB"}};
   const FailingCalls calls;
   calls.set({{"write", EINTR, "node1/", 3},

@@ -67,7 +67,7 @@ class Recorded {
   std::optional<Process> process_;
 };
 
-TEST_CASE("the journal of a killed server is repeated with equal effects") {
+TEST_CASE("the journal of a killed server is replayed with identical effects") {
   Recorded server;
   server.set(300, 20);
   server.kill();
@@ -106,7 +106,7 @@ TEST_CASE("the journal of a node with a high number shows that number") {
   CHECK(replay("--at 60").contains("n1000 leader"));
 }
 
-TEST_CASE("a full journal goes on in a new file, which begins with the state of the node") {
+TEST_CASE("a full journal continues in a new file, which begins with the state of the node") {
   Recorded server;
   server.set(600, 4000);
   REQUIRE(std::filesystem::exists(server.journal() + ".old"));
@@ -128,7 +128,7 @@ TEST_CASE("a full journal goes on in a new file, which begins with the state of 
   CHECK(testing::contains(again.out, "verdict=pass"));
 }
 
-TEST_CASE("a start keeps the journals of earlier ones, and every other file") {
+TEST_CASE("startup keeps the journals of earlier ones, and every other file") {
   Recorded server;
   server.set(3, 20);
   server.kill();
@@ -145,7 +145,7 @@ TEST_CASE("a start keeps the journals of earlier ones, and every other file") {
   CHECK(testing::read_whole(server.journal()) == "precious");
 }
 
-TEST_CASE("a journal that is truncated begins anew, and the node goes on") {
+TEST_CASE("a journal that is truncated restarts, and the node continues") {
   Recorded server;
   server.set(300, 4000);
   const std::string old = testing::read_whole(server.journal() + ".old");
@@ -159,7 +159,7 @@ TEST_CASE("a journal that is truncated begins anew, and the node goes on") {
   CHECK(testing::read_whole(server.journal()).contains("key:2"));
 }
 
-TEST_CASE("a start takes a journal that has lost its contents") {
+TEST_CASE("startup takes a journal that has lost its contents") {
   Recorded server;
   server.set(1, 20);
   for (const u64 zeros : {0U, 100'000U}) {

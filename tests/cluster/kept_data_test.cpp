@@ -120,7 +120,7 @@ TEST_CASE("disk formats 1 to 3: a store with snapshots and merged files has ever
   CHECK(wait_until(seconds(20), [&] { return cluster.ask(1, {"EXISTS", "key:2"}).integer == 0; }));
 }
 
-TEST_CASE("disk formats 2 and 3: deadlines and the tokens of WATCH still hold") {
+TEST_CASE("disk formats 2 and 3: expiry times and the tokens of WATCH still hold") {
   KeptCluster cluster{GENERATE("format2_store", "format3_store")};
   std::string token;
   std::ifstream{cluster.data(1) + "/../token"} >> token;

@@ -62,7 +62,7 @@ TEST_CASE("a backup and a restored directory know where their logs end") {
   check_reports_lost_tail(scratch, "restore copy again" + owner);
 }
 
-TEST_CASE("a node that has lost the end of its log forms no majority with one that is behind") {
+TEST_CASE("a node that lost its log tail forms no majority with a lagging node") {
   TestCluster cluster{{"segment_size: 4MiB", "batch_size: 64KiB"}};
   auto& nodes = cluster.nodes();
   for (const LocalNode& node : nodes) REQUIRE(answers(node, {"SET", "key", "older"}, "OK"));

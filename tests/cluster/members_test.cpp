@@ -59,7 +59,7 @@ TEST_CASE("a learner serves reads, and votes only once it is promoted") {
   CHECK(cluster.ends_with_line(1, "member promote 2", "voters: 1,2"));
 }
 
-TEST_CASE("a wrong newcomer or number is refused with the reason") {
+TEST_CASE("an invalid joining node or node id is rejected with the reason") {
   GrowingCluster cluster;
   const std::string joins = "serve --data-dir new --join " + cluster.at(1);
   const std::string listens = " --listen-peers " + cluster.peer_at(2);
@@ -91,7 +91,7 @@ TEST_CASE("a wrong newcomer or number is refused with the reason") {
   CHECK(cluster.becomes_healthy(1));
 }
 
-TEST_CASE("a member gets no address that is wrong, or that of another one") {
+TEST_CASE("an invalid or duplicate member address is rejected") {
   GrowingCluster cluster;
   for (const char* wrong : {"word", "a:70000", "a:1@b", "", "a:1\r\n"}) {
     CHECK(ask(cluster.node(1), {"RAFT.CHANGE", "ADDRESS", "1", wrong})
@@ -145,7 +145,7 @@ TEST_CASE("after changes, a member can move, lose its disk, and be removed while
   CHECK(tells(cluster.node(1), "raft_state:removed"));
 }
 
-TEST_CASE("a founder that has lost its disk and begins anew answers no client") {
+TEST_CASE("an initial member that bootstraps again after disk loss serves no client") {
   GrowingCluster cluster;
   cluster.grow_to_three();
   cluster.kill(1);
@@ -168,7 +168,7 @@ TEST_CASE("a founder that has lost its disk and begins anew answers no client") 
                       1, "the cluster has refused the directory"));
 }
 
-TEST_CASE("a newcomer whose number was given to another one does not start") {
+TEST_CASE("a joining node whose id was given to another one does not start") {
   GrowingCluster cluster;
   cluster.join(2, 1);
   REQUIRE(

@@ -133,7 +133,7 @@ TEST_CASE("a submit that the log holds twice counts once") {
   CHECK(is_each_once(nodes.witnesses[leader]->told().marks, 2 * kCount));
 }
 
-TEST_CASE("without a majority, a call says whether it may have been carried out") {
+TEST_CASE("without a majority, a call says whether it may have been executed") {
   Nodes nodes{2};
   nodes.configs[0].patience = std::chrono::milliseconds{200};
   CHECK(error_in(nodes.start(0).submit(Mark{})) ==
@@ -161,7 +161,7 @@ TEST_CASE("without a majority, a call says whether it may have been carried out"
   CHECK(error_in(read) == "Unavailable: marks: CLUSTERDOWN No Raft leader");
 }
 
-TEST_CASE("a newcomer joins by a snapshot, is promoted, leads, and another member leaves") {
+TEST_CASE("a joining node joins by a snapshot, is promoted, leads, and another member leaves") {
   Nodes nodes{1};
   nodes.configs[0].settings["segment_size"] = "64KiB";
   SheetNode& founder = nodes.start(0);

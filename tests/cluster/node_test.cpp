@@ -59,7 +59,7 @@ struct Point {
 
 }  // namespace
 
-TEST_CASE("a node with a wrong configuration does not start, and says why") {
+TEST_CASE("a node with an invalid configuration does not start, and says why") {
   const Nodes nodes{1};
   const NodeConfig& good = nodes.configs[0];
   CHECK_THAT(refusal_of({}), Contains("invalid_argument: cluster_id is missing"));
@@ -96,7 +96,7 @@ TEST_CASE("a node refuses a directory that is in use, or that belongs to another
   CHECK(nodes.start(0).submit(Mark{}).get() == 2);
 }
 
-TEST_CASE("a node takes its keys from a file, from settings and from members, and logs as told") {
+TEST_CASE("a node is configured by file, settings and struct fields, and logs as configured") {
   const TemporaryDirectory directory;
   const NodeConfig local = local_cluster(1, directory.path()).front();
   const std::string file = directory.path() + "/node.yml";
@@ -255,7 +255,7 @@ TEST_CASE("a command that throws no std::exception stops the node, and not the p
   CHECK(node.status().state == "stopped");
 }
 
-TEST_CASE("a node replicates a Map, and tells each entry with its result") {
+TEST_CASE("a node replicates a Map, and reports each entry with its result") {
   using Points = Map<std::string, Point>;
   const Nodes nodes{1};
   std::string told;

@@ -53,7 +53,7 @@ TEST_CASE("a node whose directory was removed acknowledges no write, and stops")
     return !error;
   }));
   SECTION("under writes") { CHECK(ask(server.node(), {"SET", "a", "1"}) != "OK"); }
-  SECTION("at rest") {}
+  SECTION("while idle") {}
   CHECK(server.end() == "with exit code 2");
   CHECK(server.last_line().contains(data));
 }

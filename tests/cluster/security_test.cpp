@@ -30,7 +30,7 @@ void reload(LocalNode& node, std::string_view outcome) {
       kEnough, [&] { return testing::read_whole(node.log).substr(before).contains(outcome); }));
 }
 
-TEST_CASE("a cluster under load moves to TLS and to another authority, and loses nothing") {
+TEST_CASE("a cluster under load moves to TLS and to another CA, and loses nothing") {
   const testing::Scratch scratch;
   TestCluster cluster;
   auto& nodes = cluster.nodes();

@@ -89,7 +89,7 @@ TEST_CASE("a new directory needs --bootstrap, an old one does not") {
   CHECK(end_of(second) == "with exit code 0");
 }
 
-TEST_CASE("a wrong configuration gives exit code 1, and one line that says what is wrong") {
+TEST_CASE("an invalid configuration gives exit code 1, and one line that says what is wrong") {
   const Bench bench;
   const std::string file = bench.directory.path() + "/node.yml";
   std::ofstream{file} << "cluster_id: 1\nnode-id: 1\n";
@@ -101,7 +101,7 @@ TEST_CASE("a wrong configuration gives exit code 1, and one line that says what 
   CHECK(end_of(nothing) == "with exit code 1");
 }
 
-TEST_CASE("a path that is no node's directory gives exit code 1: a retry would not help") {
+TEST_CASE("a path that is not a node's directory gives exit code 1: a retry would not help") {
   Bench bench;
   const std::string place = bench.directory.path() + "/place";
   const auto ends = [&] {
@@ -121,7 +121,7 @@ TEST_CASE("a path that is no node's directory gives exit code 1: a retry would n
 }
 
 TEST_CASE(
-    "a wrong flag or variable is named, with the nearest one or the values that it may have") {
+    "an invalid flag or variable is named, with the nearest one or the values that it may have") {
   Bench bench;
   const auto says = [&](const std::vector<std::string>& words, const std::string& text) {
     std::filesystem::remove(bench.log);

@@ -16,7 +16,7 @@ bool status_says(GrowingCluster& cluster, int exit, const std::string& text) {
   return true;
 }
 
-TEST_CASE("a newcomer without the users of its cluster is admitted only on demand") {
+TEST_CASE("a joining node without the cluster's users is not admitted by default") {
   GrowingCluster cluster;
   std::ofstream{cluster.path("users")} << kThreeUsers << "default read nopass";
   std::ofstream{cluster.path("password")} << "other";
@@ -56,7 +56,7 @@ TEST_CASE("a cluster is not healthy while two followers have no link") {
   CHECK(status_says(cluster, 4, "member 3: it has no link to member 2"));
 }
 
-TEST_CASE("two nodes with one number are named") {
+TEST_CASE("two nodes with the same id are reported") {
   GrowingCluster cluster;
   cluster.grow_to_three();
   cluster.kill(3);

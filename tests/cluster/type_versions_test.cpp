@@ -160,7 +160,7 @@ TEST_CASE("a cluster stays in its version if upgrade() throws, and says why") {
   CHECK(client(till::v1::Sell{"tea", 1}) == 4);
 }
 
-TEST_CASE("a command that ends every node is got past with a program that throws for it") {
+TEST_CASE("a command that crashes every node can be skipped by a build that throws on it") {
   Tills tills;
   std::vector<LocalNode>& nodes = tills.nodes();
   Client<till::V1> client{tills.addresses, std::chrono::seconds{20}};

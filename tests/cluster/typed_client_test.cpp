@@ -151,7 +151,7 @@ class StagedNode {
 
 }  // namespace
 
-TEST_CASE("a client goes on to the next node if the first is paused") {
+TEST_CASE("a client continues to the next node if the first is paused") {
   StagedNode first;
   const StagedNode second;
   Client<Bell> bell{{first.address(), second.address()}, kBellPatience};
@@ -185,7 +185,7 @@ TEST_CASE("a client whose nodes are all paused says that nothing has happened") 
   CHECK(first.writes() + second.writes() == 0);
 }
 
-TEST_CASE("a connection that was closed before a write leaves no doubt about it") {
+TEST_CASE("a connection closed before a write does not make its outcome unknown") {
   StagedNode node;
   Client<Bell> bell{{node.address()}, kBellPatience};
   CHECK(bell(Ring{}) == 1);
@@ -265,7 +265,7 @@ TEST_CASE("a client sends a call whose outcome is unknown to the next node, with
   CHECK(second.requests() == StagedRequests{"SNOWFLK.CALL 71 1 ring"});
 }
 
-TEST_CASE("a client renews an expired session in silence") {
+TEST_CASE("a client renews an expired session silently") {
   StagedNode node;
   node.open_sessions();
   Client<Bell> bell{{node.address()}, kBellPatience};
@@ -300,7 +300,7 @@ TEST_CASE("a call whose outcome is unknown never moves to a new session") {
   CHECK(node.requests().back() == "SNOWFLK.CALL 72 1 ring");
 }
 
-TEST_CASE("no refusal ends the doubt about a call") {
+TEST_CASE("a later rejection does not resolve a call's unknown outcome") {
   StagedNode node;
   node.open_sessions();
   const std::string refusal = GENERATE(as<std::string>{}, "CLUSTERDOWN No Raft leader",
@@ -314,7 +314,7 @@ TEST_CASE("no refusal ends the doubt about a call") {
   CHECK(std::ranges::count(requests, "SNOWFLK.CALL 71 1 ring") + 1 == std::ssize(requests));
 }
 
-TEST_CASE("a node of another type does not end the doubt about a call") {
+TEST_CASE("a node of another type does not resolve a call's unknown outcome") {
   StagedNode first;
   const StagedNode other{"type:Gong\r\n"};
   first.open_sessions();

@@ -102,7 +102,7 @@ TEST_CASE("Any Raft message is decoded as it was encoded") {
       kCodecCases);
 }
 
-TEST_CASE("Any entries are decoded from AppendEntries with their terms, kinds and stamps") {
+TEST_CASE("Any entries are decoded from AppendEntries with their terms, kinds and timestamps") {
   testing::check_property(
       "entries round-trip",
       [] {

@@ -47,7 +47,7 @@ TEST_CASE("Acknowledged writes survive, and the log explains every reply") {
                });
 }
 
-TEST_CASE("One order of all operations explains every reply and respects real time") {
+TEST_CASE("The client history is linearizable") {
   // A search that hits its limit is inconclusive. The log-order check above covers every history.
   constexpr LinearLimits kLimits{.steps_max = 500'000, .memo_slots_max = 1ULL << 18};
   check_worlds("client histories are linearizable", "linearizability", kWorldCases,

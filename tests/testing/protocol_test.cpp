@@ -76,7 +76,7 @@ TEST_CASE("a Raft passes if it waits for its writes, and fails if it does not") 
               "safety committed_is_stored", "stored on no node");
 }
 
-TEST_CASE("a wrong call of the host is named, with the function that made it") {
+TEST_CASE("misuse of the host API is reported with the calling function") {
   const std::string misuse = "safety interface";
   is_reported([](Solo&, Host& host) { host.send(1, "hello", ""); }, misuse,
               "to itself, in on_proposal()");
@@ -87,7 +87,7 @@ TEST_CASE("a wrong call of the host is named, with the function that made it") {
   is_reported([](Solo&, Host& host) { host.random(0); }, misuse, "below 0");
 }
 
-TEST_CASE("a state that no Raft can have is named") {
+TEST_CASE("an impossible Raft state is reported") {
   is_reported([](Solo& solo, Host&) { solo.state.vote = 9; }, "safety interface", "names node 9");
   is_reported([](Solo& solo, Host&) { solo.log[0].command = "x"; }, "safety interface",
               "no client proposed");
@@ -98,7 +98,7 @@ TEST_CASE("a state that no Raft can have is named") {
               "safety leader_append_only", "");
 }
 
-TEST_CASE("an exception, a crash and a run that does not repeat are results") {
+TEST_CASE("exceptions, crashes and nondeterminism are reported as results") {
   is_reported([](Solo&, Host&) { throw std::runtime_error{"a\nb"}; }, "safety no_exception",
               R"(throws in on_proposal(): "a\nb")");
   is_reported([](Solo&, Host&) { std::abort(); }, "assertion", "");
@@ -110,7 +110,7 @@ TEST_CASE("an exception, a crash and a run that does not repeat are results") {
       "nondeterminism", "");
 }
 
-TEST_CASE("a failure of a Raft that cannot be copied is shrunk, has a page, and can be replayed") {
+TEST_CASE("a failure of a non-copyable Raft is shrunk, gets an HTML report, and can be replayed") {
   host::ScratchDirectory scratch;
   REQUIRE(scratch.make());
   const SimResult found = simulate<Solo>({.failures = scratch.file("")});

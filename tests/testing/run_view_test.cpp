@@ -38,7 +38,7 @@ TEST_CASE("a property sees roles, terms, votes, logs and states") {
   CHECK_FALSE(result.page.empty());
 }
 
-TEST_CASE("only the property judges a watched run") {
+TEST_CASE("a property run is checked only by its property") {
   CHECK(watch<Depot<Flaw::aborts>>({kSmallWorld}, [](const RunView&) {}));
   CHECK(watch<SoundDepot>({kSmallWorld}, {}).verdict == "mistake");
   CHECK_THAT(watch<SoundDepot>({kSmallWorld}, [](const RunView&) { std::abort(); }).sentence,

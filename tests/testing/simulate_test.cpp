@@ -29,7 +29,9 @@ std::vector<std::string> proposed_in(const std::string& scenario) {
   return names;
 }
 
-TEST_CASE("a broken rule is named with its command, shrinks to two commands, and can be replayed") {
+TEST_CASE(
+    "a violated invariant is reported with its command, shrinks to two commands, and can be "
+    "replayed") {
   host::ScratchDirectory scratch;
   REQUIRE(scratch.make());
   const SimResult found = simulate<Depot<Flaw::throws>>({.failures = scratch.file("new")});
@@ -64,7 +66,7 @@ TEST_CASE("a failure that is not shrunk has the scenario of its whole world") {
   CHECK(again.scenario_file.empty());
 }
 
-TEST_CASE("a sound type passes, and so does a map") {
+TEST_CASE("a correct type passes, and so does a map") {
   const SimResult result = simulate<SoundDepot>({.seeds = {1, 4}});
   REQUIRE(result);
   CHECK(result.worlds == 4);
@@ -144,7 +146,7 @@ std::string sentence_of_ending() {
   return found.sentence;
 }
 
-TEST_CASE("however the code of a type ends, that is a result") {
+TEST_CASE("any abnormal exit from user code is reported as a result") {
   CHECK_THAT(sentence_of_ending<End::crash>(), Contains("at the command: go"));
   CHECK(sentence_of_ending<End::exit>() == "exit status 0");
   CHECK_THAT(sentence_of_ending<End::loop>(), Contains("for 100 ms of processor time: go"));
@@ -170,7 +172,7 @@ TEST_CASE("the handlers of the caller stay as they are") {
   std::signal(SIGCHLD, callers);
 }
 
-TEST_CASE("wrong options and files are mistakes, with a sentence") {
+TEST_CASE("invalid options and files are usage errors with a message") {
   const auto mistake = [](const SimResult& result) {
     CHECK(result.verdict == "mistake");
     return (std::ostringstream{} << result).str();

@@ -49,7 +49,7 @@ TEST_CASE("simulate() begins some worlds in the oldest of three versions") {
   CHECK(result.property == "invariant");
 }
 
-TEST_CASE("simulate() names an upgrade() that ends the process") {
+TEST_CASE("simulate() names an upgrade() that terminates the process") {
   const SimResult result = simulate<Later<till::V2>>({.seeds = {1, 1},
                                                       .scenario = R"({
     "story": "A till has sold what version 3 cannot bear.", "node": {"older_starts": 1},

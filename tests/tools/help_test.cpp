@@ -94,7 +94,7 @@ TEST_CASE("help, --help and the program alone print the same help") {
   CHECK(alone.out == snowflk(scratch, "--help").out);
 }
 
-TEST_CASE("help names what may have been meant") {
+TEST_CASE("help suggests the nearest match") {
   const Scratch scratch;
   const std::pair<std::string, std::string> advice[] = {
       {"senario", R"(The nearest topic of help is "scenario".)"},

@@ -170,7 +170,7 @@ TEST_CASE("an archive without symbols is reported, because it proves nothing") {
   CHECK(check_symbols("lib.a", "").size() == 1);
 }
 
-TEST_CASE("figures count files, lines, head comments and assertions") {
+TEST_CASE("statistics count files, lines, header comments and assertions") {
   const Source sources[] = {file("core/a.cpp", "// A.\nSNOWFLK_ASSERT(true);\n"),
                             file("sim/b.cpp", "int a;\n"), file("docs/c.md", "prose\n")};
   const Figures figures = figures_of(sources);

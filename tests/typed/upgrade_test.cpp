@@ -67,7 +67,7 @@ class Upgrades final : public scenario::Watcher {
   std::array<Seen, kNodesMax + 1> seen_;
 };
 
-TEST_CASE("a type is upgraded in random worlds, with restarts, steps back and installs") {
+TEST_CASE("a type is upgraded in random worlds, with restarts, rollbacks and installs") {
   Upgrades worlds;
   CHECK(worlds.violation_in<till::V2>(60) == "");
   CHECK(worlds.switched >= 40);
@@ -78,7 +78,7 @@ TEST_CASE("a type is upgraded in random worlds, with restarts, steps back and in
   CHECK(worlds.installed > 0);
 }
 
-TEST_CASE("a program without version 1 founds clusters") {
+TEST_CASE("a program without version 1 bootstraps clusters") {
   Upgrades worlds;
   CHECK(worlds.violation_in<till::only2::Till>(10) == "");
   CHECK(worlds.switched >= 8);

@@ -58,7 +58,7 @@ struct Rented {
   void apply(const Add& add) { until += add.by; }
 };
 
-TEST_CASE("a lease is not given while the time of the log may lag") {
+TEST_CASE("a lease is not given while log time may lag") {
   const auto script = scenario::parse(R"({"form": 2, "story": "The clock of n3 is slow.",
       "node": {"release": "0.3"}, "script": [
       {"jump": 3, "ms": -3600000}, {"after": "100ms", "campaign": 1},
@@ -75,7 +75,7 @@ TEST_CASE("a lease is not given while the time of the log may lag") {
   CHECK((violation ? violation->sentence : "") == "");
 }
 
-TEST_CASE("a sound type passes in random worlds, and so does a map") {
+TEST_CASE("a correct type passes in random worlds, and so does a map") {
   CHECK(violation_of<Sound>(40).empty());
   CHECK(violation_of<Map<std::string, std::vector<int>>>(40).empty());
 }
@@ -122,13 +122,13 @@ class SmallBounds final : public scenario::Watcher {
   int pieces = 0;
 };
 
-TEST_CASE("replicas agree at a small bound, and their states travel in pieces") {
+TEST_CASE("replicas agree at a small size limit, and their states are sent in chunks") {
   SmallBounds worlds;
   CHECK(worlds.violation_in(5).empty());
   CHECK(worlds.pieces > 0);
 }
 
-TEST_CASE("the simulator finds that replicas of minor 4 differ at the bound") {
+TEST_CASE("the simulator finds that replicas of protocol version 4 differ at the bound") {
   CHECK_FALSE(SmallBounds{}.violation_in(4).empty());
   // Which checker notices first depends on the world, so the generator is fixed.
   const std::string said = SmallBounds{}.violation_in(4, 13);
@@ -171,7 +171,7 @@ struct Forgetful {
   std::int64_t read(const Get&) const { return total; }
 };
 
-TEST_CASE("a state that its encoding does not hold whole is found") {
+TEST_CASE("a state that its encoding does not fully capture is detected") {
   const std::string said = violation_of<Forgetful>(3, 9);  // These worlds take no snapshot before.
   INFO(said);
   CHECK(said.starts_with("rebuilt_state: entry "));
@@ -188,7 +188,7 @@ struct Stale {
   }
 };
 
-TEST_CASE("an answer that no state explains is found") {
+TEST_CASE("a reply that matches no state is detected") {
   const std::string said = violation_of<Stale>(3);
   INFO(said);
   CHECK(said.starts_with("linearizability: "));

@@ -22,48 +22,49 @@ func (r *MyRaft) step(in Input) {
 		r.WakeIn(r.ElectionTimeout())
 	case "timeout":
 		fmt.Println("the timer has fired, and nothing happens yet")
-		// TODO (stage "elections"): A follower or candidate increments its term, votes for
-		// itself, resets its timer, and sends request_vote to all. A single node wins at
-		// once.
-		// TODO (stage "elections"): A leader sends append_entries to all, and sets its
-		// timer to the heartbeat interval.
-		// To send a message: r.Send(peer, "request_vote", Message{Term: r.Term})
+		// Exercise (stage "elections"): A follower or candidate increments its term, votes
+		// for itself, resets its timer, and sends request_vote to all. A single node wins
+		// at once.
+		// Exercise (stage "elections"): A leader sends append_entries to all, and sets its
+		// timer to the heartbeat interval. To send a message: r.Send(peer, "request_vote",
+		// Message{Term: r.Term})
 	case "message":
 		var m Message
 		must(json.Unmarshal(in.Body, &m))
 		r.onMessage(in.From, in.Name, m)
 	case "proposal":
-		// TODO (stage "replication"): Append the command, and send it. A single node
+		// Exercise (stage "replication"): Append the command, and send it. A single node
 		// commits it at once.
-		// TODO (stage "crashes"): Whenever the log changes, call r.StoreLog() with the
+		// Exercise (stage "crashes"): Whenever the log changes, call r.StoreLog() with the
 		// first index that has changed.
 	}
 }
 
 func (r *MyRaft) onMessage(from int, name string, m Message) {
-	// TODO (stage "elections"): If the message has a higher term, adopt it, clear the vote, and
-	// become a follower with an election timer.
-	// TODO (stage "crashes"): Whenever the term or vote changes, call r.StoreVote().
+	// Exercise (stage "elections"): If the message has a higher term, adopt it, clear the vote,
+	// and become a follower with an election timer.
+	// Exercise (stage "crashes"): Whenever the term or vote changes, call r.StoreVote().
 	switch name {
 	case "request_vote":
-		// TODO (stage "elections"): Reject a stale term. Grant at most one vote per term,
-		// and reset the timer when granting it.
-		// TODO (stage "replication"): Reject a candidate whose log is less up-to-date than
-		// yours.
+		// Exercise (stage "elections"): Reject a stale term. Grant at most one vote per
+		// term, and reset the timer when granting it.
+		// Exercise (stage "replication"): Reject a candidate whose log is less up-to-date
+		// than yours.
 	case "request_vote_reply":
-		// TODO (stage "elections"): Count each voter of this term once. With a majority,
-		// become leader and send heartbeats.
-		// TODO (stage "replication"): A new leader reinitializes nextIndex and matchIndex.
+		// Exercise (stage "elections"): Count each voter of this term once. With a
+		// majority, become leader and send heartbeats.
+		// Exercise (stage "replication"): A new leader reinitializes nextIndex and
+		// matchIndex.
 	case "append_entries":
-		// TODO (stage "elections"): Reject a stale term. Otherwise follow the sender, and
-		// reset the timer.
-		// TODO (stage "replication"): Reject unless prevLogIndex and prevLogTerm match your
-		// log. Truncate at the first conflicting entry, append the new ones, and adopt the
-		// leader's commit index up to the last new entry.
+		// Exercise (stage "elections"): Reject a stale term. Otherwise follow the sender,
+		// and reset the timer.
+		// Exercise (stage "replication"): Reject unless prevLogIndex and prevLogTerm match
+		// your log. Truncate at the first conflicting entry, append the new ones, and adopt
+		// the leader's commit index up to the last new entry.
 	case "append_entries_reply":
-		// TODO (stage "replication"): Update nextIndex and matchIndex. Commit an entry of
-		// this term once a majority stores it.
-		// TODO (stage "everything"): Messages may be delayed or duplicated.
+		// Exercise (stage "replication"): Update nextIndex and matchIndex. Commit an entry
+		// of this term once a majority stores it.
+		// Exercise (stage "everything"): Messages may be delayed or duplicated.
 	}
 }
 

@@ -11,44 +11,44 @@ class MyRaft(Node):
 
     def on_timeout(self) -> None:
         print("the timer has fired, and nothing happens yet")
-        # TODO (stage "elections"): A follower or candidate increments its term, votes for itself,
-        # resets its timer, and sends request_vote to all. A single node wins at once.
-        # TODO (stage "elections"): A leader sends append_entries to all, and sets its timer to the
-        # heartbeat interval.
-        # To send a message: self.send(peer, "request_vote", {"term": self.term})
+        # Exercise (stage "elections"): A follower or candidate increments its term, votes for
+        # itself, resets its timer, and sends request_vote to all. A single node wins at once.
+        # Exercise (stage "elections"): A leader sends append_entries to all, and sets its timer to
+        # the heartbeat interval. To send a message: self.send(peer, "request_vote", {"term":
+        # self.term})
 
     def on_message(self, sender: int, name: str, body: Any) -> None:
-        # TODO (stage "elections"): If the message has a higher term, adopt it, clear the vote, and
-        # become a follower with an election timer.
-        # TODO (stage "crashes"): Whenever the term or vote changes, call self.store_vote().
+        # Exercise (stage "elections"): If the message has a higher term, adopt it, clear the vote,
+        # and become a follower with an election timer.
+        # Exercise (stage "crashes"): Whenever the term or vote changes, call self.store_vote().
         if name == "request_vote":
-            # TODO (stage "elections"): Reject a stale term. Grant at most one vote per term, and
-            # reset the timer when granting it.
-            # TODO (stage "replication"): Reject a candidate whose log is less up-to-date than
+            # Exercise (stage "elections"): Reject a stale term. Grant at most one vote per term,
+            # and reset the timer when granting it.
+            # Exercise (stage "replication"): Reject a candidate whose log is less up-to-date than
             # yours.
             pass
         elif name == "request_vote_reply":
-            # TODO (stage "elections"): Count each voter of this term once. With a majority, become
-            # leader and send heartbeats.
-            # TODO (stage "replication"): A new leader reinitializes nextIndex and matchIndex.
+            # Exercise (stage "elections"): Count each voter of this term once. With a majority,
+            # become leader and send heartbeats.
+            # Exercise (stage "replication"): A new leader reinitializes nextIndex and matchIndex.
             pass
         elif name == "append_entries":
-            # TODO (stage "elections"): Reject a stale term. Otherwise follow the sender, and reset
-            # the timer.
-            # TODO (stage "replication"): Reject unless prevLogIndex and prevLogTerm match your log.
-            # Truncate at the first conflicting entry, append the new ones, and adopt the leader's
-            # commit index up to the last new entry.
+            # Exercise (stage "elections"): Reject a stale term. Otherwise follow the sender, and
+            # reset the timer.
+            # Exercise (stage "replication"): Reject unless prevLogIndex and prevLogTerm match your
+            # log. Truncate at the first conflicting entry, append the new ones, and adopt the
+            # leader's commit index up to the last new entry.
             pass
         elif name == "append_entries_reply":
-            # TODO (stage "replication"): Update nextIndex and matchIndex. Commit an entry of this
-            # term once a majority stores it.
-            # TODO (stage "everything"): Messages may be delayed or duplicated.
+            # Exercise (stage "replication"): Update nextIndex and matchIndex. Commit an entry of
+            # this term once a majority stores it.
+            # Exercise (stage "everything"): Messages may be delayed or duplicated.
             pass
 
     def on_proposal(self, command: str) -> None:
-        # TODO (stage "replication"): Append the command, and send it. A single node commits it at
-        # once.
-        # TODO (stage "crashes"): Whenever the log changes, call self.store_log() with the first
+        # Exercise (stage "replication"): Append the command, and send it. A single node commits it
+        # at once.
+        # Exercise (stage "crashes"): Whenever the log changes, call self.store_log() with the first
         # index that has changed.
         pass
 

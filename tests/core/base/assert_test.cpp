@@ -14,7 +14,7 @@ namespace {
 
 int handled = 0;
 
-TEST_CASE("an assertion that fails ends the process, in release too") {
+TEST_CASE("an assertion that fails terminates the process, in release too") {
   const volatile int two = 2;
   CHECK(signal_that_ends([&] { SNOWFLK_ASSERT(two == 3); }) == SIGABRT);
 }

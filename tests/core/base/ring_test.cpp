@@ -21,7 +21,7 @@ TEST_CASE("a ring returns the oldest value first, across growth and wrap-around"
   CHECK(ring.back() == next_in - 1);
 }
 
-TEST_CASE("removal keeps the order of the rest, also when they wrap around") {
+TEST_CASE("removal keeps the order of the rest, even when they wrap around") {
   Ring<int> ring;
   for (int i = 0; i < 8; ++i) ring.push_back(i);
   for (int i = 0; i < 6; ++i) ring.pop_front();

@@ -89,7 +89,7 @@ void work(Path& path, int rounds) {
   }
 }
 
-TEST_CASE("a warm command allocates nothing, from socket to answer") {
+TEST_CASE("a steady-state command allocates nothing, from socket to answer") {
   Path path;
   if (GENERATE(false, true)) path.request("SNOWFLK.WATCH key\r\n");
   work(path, 2000);  // The cache has wrapped around, and every buffer has grown.

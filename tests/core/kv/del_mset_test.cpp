@@ -26,7 +26,7 @@ TEST_CASE("one entry deletes some keys and sets others") {
   CHECK(replica.call({"DBSIZE"}) == "(integer) 2");
 }
 
-TEST_CASE("only changes of both kinds need a del_mset, and with it minor 5") {
+TEST_CASE("only a mix of deletes and sets needs del_mset, and thus protocol version 5") {
   CHECK(del_mset_of({"a", "b"}, {}) == command_of({"DEL", "a", "b"}));
   CHECK(del_mset_of({}, {"a", "1"}) == command_of({"MSET", "a", "1"}));
   const auto mixed = del_mset_of({"a"}, {"b", "1"});

@@ -84,7 +84,7 @@ TEST_CASE("an expired key is absent for every command before it is reaped") {
   CHECK(db.exec("TTL b;TTL c;DBSIZE") == "-1 -1 3");
 }
 
-TEST_CASE("reaping spares the keys whose deadline is still to come") {
+TEST_CASE("reaping spares the keys whose expiry time is still to come") {
   Store db;
   db.exec("SET a 1 PX 5;SET b 1 PX 6");
   db.tick(6);
@@ -92,7 +92,7 @@ TEST_CASE("reaping spares the keys whose deadline is still to come") {
   CHECK(db("KEYS *") == "b");
 }
 
-TEST_CASE("each write keeps, moves or drops the deadline as in Redis") {
+TEST_CASE("each write keeps, moves or drops the expiry time as in Redis") {
   using Case = std::pair<std::string, std::string>;
   std::string many = "MSET k 1";
   for (int key = 0; key < 300; ++key) many += " " + std::to_string(key) + " 1";
@@ -227,7 +227,7 @@ TEST_CASE("what depends on a damaged value is marked, and never guessed") {
   CHECK(db.exec("MGET a d;TTL a;DEL e") == "3 1 -1 1");
 }
 
-TEST_CASE("a scan has each lasting key once, while the store grows and shrinks") {
+TEST_CASE("a scan returns each surviving key once, while the store grows and shrinks") {
   Store db{1};
   for (int key = 0; key < 100; ++key) db("SET kept" + std::to_string(key) + " 1");
   std::multiset<std::string> seen;
@@ -322,7 +322,7 @@ TEST_CASE("a sum of floats has the digits of 64 significant bits") {
   }
 }
 
-TEST_CASE("a transaction for reads takes no write, and none takes many sums of floats") {
+TEST_CASE("a read-only transaction rejects writes, and any transaction limits float additions") {
   CHECK(refusal_of({"SNOWFLK.EXEC_RO", "2", "INCR", "k"}) ==
         "ERR SNOWFLK.EXEC_RO takes only commands that read");
   auto forged = command_of({"SNOWFLK.EXEC", "2", "INCR", "k"});

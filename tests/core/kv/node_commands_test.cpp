@@ -57,7 +57,7 @@ TEST_CASE("the changes of a command are decoded as they were given") {
   CHECK(machine::decode_node_command(of_service({"RAFT.TRANSFER"}).value())->subject == 0);
 }
 
-TEST_CASE("wrong words for the members are refused with a reason") {
+TEST_CASE("invalid membership arguments are refused with a reason") {
   const std::string no_integer{kNotAnIntegerText};
   CHECK(error_for({"RAFT.CHANGE", "demote", "1"}) == "ERR syntax error");
   CHECK(error_for({"RAFT.CHANGE", "add", "4", "77"}) == "ERR syntax error");
@@ -80,7 +80,7 @@ TEST_CASE("wrong words for the members are refused with a reason") {
   CHECK(error_for(many) == "ERR the change is too large");
 }
 
-TEST_CASE("wrong words for a session are refused with a reason") {
+TEST_CASE("invalid session arguments are refused with a reason") {
   const std::string no_integer{kNotAnIntegerText};
   for (const Call& words : {Call{"SNOWFLK.SESSION", "open", "1"}, Call{"SNOWFLK.SESSION", "close"},
                             Call{"SNOWFLK.SESSION", "list"}}) {
@@ -99,7 +99,7 @@ TEST_CASE("wrong words for a session are refused with a reason") {
   }
 }
 
-TEST_CASE("sessions and changes are unknown before minor 5") {
+TEST_CASE("sessions and changes are unknown before protocol version 5") {
   const Replica replica;
   for (const Call& words : {Call{"SNOWFLK.CALL", "1", "1", "INCR", "n"}, Call{"RAFT.TRANSFER"},
                             Call{"SNOWFLK.SESSION", "OPEN"}}) {

@@ -48,7 +48,7 @@ TEST_CASE("a reply is written in RESP2 or RESP3") {
   CHECK(resp(error, Protocol::resp2) == "-ERR two  lines\r\n");
 }
 
-TEST_CASE("the error of a command that was carried out never begins like an error of the node") {
+TEST_CASE("the error of a command that was executed never begins like an error of the node") {
   const auto written = [](ErrorKind kind, const std::string& text) {
     return resp(reply_of([&](ReplyWriter& w) { w.error(kind, text); }), wire::Protocol::resp2);
   };

@@ -46,7 +46,7 @@ TEST_CASE("a session knows its last call, and no call before it runs") {
   CHECK(log.sessions.bytes() == 0);
 }
 
-TEST_CASE("an idle session expires by the time of the log, and no later bound revives it") {
+TEST_CASE("an idle session expires by log time, and no later bound revives it") {
   SessionLog log;
   const u64 idle = log.open();
   const u64 busy = log.open();
@@ -62,7 +62,7 @@ TEST_CASE("an idle session expires by the time of the log, and no later bound re
   CHECK(log.sessions.size() == 2);
 }
 
-TEST_CASE("past the bound of their number, the sessions that were idle for longest expire") {
+TEST_CASE("above the session limit, the least recently used sessions expire") {
   SessionLog log{.bounds = {.sessions = 3, .bytes = 1000, .idle_ms = 50}};
   const u64 first = log.open();
   const u64 second = log.open();
@@ -75,7 +75,7 @@ TEST_CASE("past the bound of their number, the sessions that were idle for longe
   CHECK(log.sessions.size() == 3);
 }
 
-TEST_CASE("past the bound of bytes, only the session that was used last is sure to stay") {
+TEST_CASE("above the byte limit, only the most recently used session is sure to stay") {
   SessionLog log{.bounds = {.sessions = 100, .bytes = 8, .idle_ms = 50}};
   const u64 first = log.open();
   const u64 second = log.open();
@@ -88,7 +88,7 @@ TEST_CASE("past the bound of bytes, only the session that was used last is sure 
   CHECK(log.sessions.bytes() == 19);
 }
 
-TEST_CASE("sessions that are saved and loaded go on like the original") {
+TEST_CASE("sessions that are saved and loaded continue like the original") {
   SessionLog log{.bounds = {.sessions = 2, .bytes = 1000, .idle_ms = 50}};
   std::vector<std::byte> saved;
   log.sessions.save(saved);

@@ -8,7 +8,7 @@ namespace snowflk::test {
 // Some tables still grow: those with a row per entry, and that of cached values (at 1536 values, of
 // which each command loop adds two). A new segment allocates a manifest. None of this happens in
 // the second round, because the first one passes the last growth, and the segment is large.
-TEST_CASE("a warm step allocates nothing, on a leader and on its followers") {
+TEST_CASE("a steady-state step allocates nothing, on a leader and on its followers") {
   count_allocations = &testing::allocations;
   BenchCluster cluster(3, 16ULL << 20);
   const u32 leader = cluster.elect();

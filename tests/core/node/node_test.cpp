@@ -189,7 +189,7 @@ TEST_CASE("a failed disk operation stops the node, and it recovers at its next s
   CHECK(cluster.ask(1, {"GET", "k"}) == "$1v");
 }
 
-TEST_CASE("a node with rot in its log refuses to serve, and says why") {
+TEST_CASE("a node with corruption in its log refuses to serve, and says why") {
   BenchCluster cluster(1);
   cluster.elect();
   for (const char* value : {"a", "b", "c", "d"}) {
@@ -281,7 +281,7 @@ TEST_CASE("a single node commits what it has accepted before it stops") {
   CHECK(cluster.host(1).halts.size() == 1);
 }
 
-TEST_CASE("a member that counts cannot be replaced") {
+TEST_CASE("a member that is still admitted cannot be replaced") {
   BenchCluster cluster(3);
   const u32 leader = cluster.elect();
   for (const std::string member : {"1", "2", "3", "7", "0", "-1", "99999999999"}) {

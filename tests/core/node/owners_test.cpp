@@ -85,7 +85,7 @@ TEST_CASE("membership lets an operator give up only a minority of older members"
   CHECK(!rig.membership.why_not_given_up(rig.options.version, command));
 }
 
-TEST_CASE("disk health calls a disk unfit that leaves a read open for two election timeouts") {
+TEST_CASE("a disk is unhealthy if a read is pending for two election timeouts") {
   OwnerRig rig;
   rig.health.reads_begun(1);
   CHECK(!rig.health.watch_progress(rig.context));
@@ -122,7 +122,7 @@ TEST_CASE("the auditor answers only its leader") {
 }
 
 TEST_CASE(
-    "the compactor waits for a version with snapshots, and forgets its order when cancelled") {
+    "the compactor waits for a version with snapshots, and forgets its request when cancelled") {
   OwnerRig rig;
   Compactor compactor;
   compactor.compact_all(rig.context, rig.membership);
@@ -134,7 +134,7 @@ TEST_CASE(
   CHECK(!compactor.is_active());
 }
 
-TEST_CASE("catch-up counts a damaged member as out, and only a leader answers it") {
+TEST_CASE("catch-up counts a damaged member as unavailable, and only a leader answers it") {
   OwnerRig rig;
   CatchUp catch_up;
   REQUIRE(rig.outbox.peers().has_room(kOwnerPeer, rig.context.now));

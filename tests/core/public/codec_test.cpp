@@ -96,7 +96,7 @@ TEST_CASE("the fields of a struct have their names") {
   CHECK(enumerator_name<static_cast<Colour>(9)>().empty());
 }
 
-TEST_CASE("what is encoded is decoded, and what is written as a word is read") {
+TEST_CASE("values round-trip through the binary encoding and through text arguments") {
   for (std::uint64_t seed = 0; seed < 500; ++seed) {
     const Everything value = drawn(seed);
     Everything decoded;
@@ -172,7 +172,7 @@ TEST_CASE("a field that was added at the end has its default in what was written
   CHECK_FALSE(decode(encode(New{}), old));
 }
 
-TEST_CASE("a word that does not fit is refused") {
+TEST_CASE("an argument that does not fit its type is rejected") {
   std::int8_t small = 0;
   CHECK_FALSE(from_word("128", small));
   CHECK_FALSE(from_word("", small));
@@ -200,7 +200,7 @@ TEST_CASE("a word that does not fit is refused") {
   CHECK_FALSE(from_word(nested, deep));
 }
 
-TEST_CASE("kinds are named in words") {
+TEST_CASE("field types have readable names") {
   CHECK(kind_of<std::int64_t>() == "whole number of 64 bits");
   CHECK(kind_of<std::vector<std::string>>() == "list of text");
   CHECK(kind_of<std::map<std::string, Small>>() == "table from text to Small");

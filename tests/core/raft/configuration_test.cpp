@@ -51,7 +51,7 @@ TEST_CASE("a joint configuration needs a majority of the old voters and one of t
   CHECK(configuration_of({1, 2, 3}, {4}).voters_changed_by(configuration_of({3, 4}, {5})) == 3);
 }
 
-TEST_CASE("members that can be no configuration are refused") {
+TEST_CASE("an invalid member set is rejected") {
   const NodeId highest{99};
   CHECK(Configuration::of(members_up_to(18, 9), highest).has_value());
   CHECK_FALSE(Configuration::of(members_up_to(19, 9), highest));

@@ -220,7 +220,7 @@ TEST_CASE("a leader that steps down keeps its term and its vote") {
   CHECK(cluster.server(n1).deadline() > cluster.now());
 }
 
-TEST_CASE("an early deadline is harmless") {
+TEST_CASE("a timer that fires early is harmless") {
   const RaftCluster cluster{3};
   raft::Raft follower = cluster.server(n1);
   raft::Output out;

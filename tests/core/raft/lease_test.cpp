@@ -43,7 +43,7 @@ TEST_CASE("there is no lease unless the leader wants one and the voters may prom
   CHECK_FALSE(cluster.server(n2).is_promised(cluster.now()));
 }
 
-TEST_CASE("a lease ends before the fastest clock ends its promise, by the slowest clock") {
+TEST_CASE("a lease on the slowest clock expires before its promise on the fastest clock") {
   const RaftCluster cluster = leased(200'000);
   // The promise lasts 150 ms / 1.2 of real time. Meanwhile the leader's clock shows 0.8 times that.
   CHECK(cluster.server(n1).has_lease(cluster.now() + milliseconds(99)));
@@ -83,7 +83,7 @@ TEST_CASE("a new leader uses no lease before it has committed an entry of its te
   CHECK(cluster.server(n2).has_lease(cluster.now()));
 }
 
-TEST_CASE("a voter that has promised neither votes nor stands, even if it is told to") {
+TEST_CASE("a voter bound by a lease neither votes nor campaigns, even on request") {
   RaftCluster cluster = leased();
   const raft::RequestVote request{Term{2}, LogIndex{1}, Term{1}};
   cluster.advance(milliseconds(149));
@@ -105,7 +105,7 @@ TEST_CASE("a promise outlasts the term in which it was given") {
   CHECK_FALSE(cluster.last<raft::RequestVoteReply>(n2, n3)->vote_granted);
 }
 
-TEST_CASE("a transfer lifts the promises") {
+TEST_CASE("a leadership transfer releases lease promises") {
   RaftCluster cluster = leased();
   cluster.transfer(n1, n2);
   cluster.crash(n1);

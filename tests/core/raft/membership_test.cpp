@@ -51,7 +51,7 @@ RaftCluster in_joint_change() {
   return cluster;
 }
 
-TEST_CASE("a learner gets the log, and neither stands nor counts for a commit") {
+TEST_CASE("a learner gets the log, and neither campaigns nor counts for a commit") {
   RaftCluster cluster = with_learners(2, 2);
   CHECK(terms_of(cluster.server(n4).log()) == terms_of(cluster.server(n1).log()));
   cluster.isolate(n2);
@@ -75,7 +75,7 @@ TEST_CASE("a learner reads through its leader, and confirms no read") {
   CHECK(cluster.reads(n1).empty());
 }
 
-TEST_CASE("the votes of learners and strangers elect nobody") {
+TEST_CASE("the votes of learners and non-members elect nobody") {
   RaftCluster cluster = with_learners(3, 1);
   cluster.campaign(n2);
   cluster.drop_all();
@@ -167,7 +167,7 @@ TEST_CASE("the next leader finishes a joint change") {
   }
 }
 
-TEST_CASE("a truncation takes a configuration back") {
+TEST_CASE("log truncation rolls back a configuration") {
   RaftCluster cluster = with_learners(3, 1);
   cluster.isolate(n1);
   REQUIRE_FALSE(cluster.change(n1, configuration_of({1, 2, 3, 4})));
@@ -180,7 +180,8 @@ TEST_CASE("a truncation takes a configuration back") {
   CHECK(cluster.server(n1).configuration() == configuration_of({1, 2, 3}, {4}));
 }
 
-TEST_CASE("a leader that removes itself leads without counting itself, and then hands over") {
+TEST_CASE(
+    "a leader that removes itself leads without counting itself, and then transfers leadership") {
   RaftCluster cluster{3, {.self = {}, .voters = {}, .joint_changes = false}};
   cluster.elect(n1);
   REQUIRE_FALSE(cluster.change(n1, configuration_of({2, 3})));
@@ -208,7 +209,7 @@ TEST_CASE("a removed leader whose transfer fails steps down") {
 }
 
 // Thesis §4.2.2, Figure 4.6.
-TEST_CASE("a server that does not know that its removal is committed still stands") {
+TEST_CASE("a server that does not know that its removal is committed still campaigns") {
   RaftCluster cluster{2};
   cluster.elect(n1);
   REQUIRE_FALSE(cluster.change(n1, configuration_of({2})));
@@ -306,7 +307,7 @@ TEST_CASE("a change is refused if the old and the new members are too many") {
   CHECK(reason_of(cluster.change(n1, configuration_of({1}, learners))) == Refused::too_many);
 }
 
-TEST_CASE("a server whose log began empty helps no log that lacks the entry that admitted it") {
+TEST_CASE("a server that started empty votes only for logs with the entry that admitted it") {
   RaftCluster cluster{3};
   cluster.settings(n1).require_entry(LogIndex{5}, Term{2});
   CHECK_FALSE(stands_at_timeout(cluster, n1));

@@ -121,7 +121,7 @@ TEST_CASE("the reply to a heartbeat makes up for lost replies") {
   CHECK(cluster.server(n1).progress(n2).inflight.empty());
 }
 
-TEST_CASE("followers learn of a commit at once, not with the next heartbeat") {
+TEST_CASE("followers learn of a commit immediately, not with the next heartbeat") {
   RaftCluster cluster{3};
   cluster.elect(n1);
   cluster.propose(n1);
@@ -182,7 +182,7 @@ TEST_CASE("a refusal of an older probe does not move the newer one") {
   CHECK(cluster.count<AppendEntries>(n1, n2) == 1);
 }
 
-TEST_CASE("reads do not make a leader send the same entries again and again") {
+TEST_CASE("reads do not make a leader send the same entries repeatedly") {
   RaftCluster cluster{3};
   cluster.elect(n1);
   cluster.isolate(n3);

@@ -65,7 +65,7 @@ TEST_CASE("long walks meet elections, truncations and commits, and Figure 3 hold
   CHECK(committed > walks * 2);
 }
 
-TEST_CASE("Figure 3 holds while members change and leaders hand over") {
+TEST_CASE("Figure 3 holds while members change and leaders transfer leadership") {
   std::size_t joint = 0;
   std::size_t transfers = 0;
   std::size_t truncations = 0;

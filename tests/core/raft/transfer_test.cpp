@@ -19,7 +19,7 @@ TEST_CASE("a transfer makes the target leader without any timeout") {
   CHECK(cluster.server(n1).transferee().nobody());
 }
 
-TEST_CASE("the target of a transfer gets the whole log before it is told to stand") {
+TEST_CASE("the target of a transfer gets the whole log before it is told to campaign") {
   RaftCluster cluster{3};
   cluster.elect(n1);
   cluster.isolate(n3);
@@ -32,7 +32,7 @@ TEST_CASE("the target of a transfer gets the whole log before it is told to stan
   CHECK(cluster.leader() == n3);
 }
 
-TEST_CASE("a leader hands over only when its log is committed") {
+TEST_CASE("a leader transfers leadership only when its log is committed") {
   RaftCluster cluster{5};
   cluster.elect(n1);
   for (const NodeId id : {n3, n4, n5}) cluster.isolate(id);
@@ -45,7 +45,7 @@ TEST_CASE("a leader hands over only when its log is committed") {
   CHECK(cluster.leader() == n2);
 }
 
-TEST_CASE("a leader takes nothing new while it hands over, and gives up after a timeout") {
+TEST_CASE("a leader rejects proposals during a transfer, and aborts it after a timeout") {
   RaftCluster cluster{3};
   cluster.elect(n1);
   cluster.crash(n3);
@@ -80,7 +80,7 @@ TEST_CASE("only the TimeoutNow of the present leader counts") {
   CHECK(cluster.server(n3).role() == raft::Role::candidate);
 }
 
-TEST_CASE("the best successor answers, is fit, and has most of the log") {
+TEST_CASE("the best transfer target is responsive, healthy, and has the longest log") {
   RaftCluster cluster{5};
   cluster.elect(n1);
   cluster.isolate(n2);

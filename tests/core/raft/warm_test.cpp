@@ -83,7 +83,7 @@ class Pair {
   std::vector<EntryInfo> entries_;
 };
 
-TEST_CASE("a warm call allocates nothing, on leader and follower") {
+TEST_CASE("a steady-state call allocates nothing, on leader and follower") {
   Pair pair;
   // The log's capacity grows by doubling: past 1024 entries, it can hold 2048.
   u64 round = 0;

@@ -97,7 +97,7 @@ TEST_CASE("a failed reader reads nothing more") {
   CHECK(reader.fault() == DecodeFault::bad_value);
 }
 
-TEST_CASE("random bytes are a struct or a fault, and are never read past their end") {
+TEST_CASE("random bytes decode or fail, and are never read past their end") {
   Prng prng(1, 0, 0);
   u64 taken = 0;
   for (int i = 0; i < 50'000; ++i) {

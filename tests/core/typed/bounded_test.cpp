@@ -181,7 +181,8 @@ TEST_CASE("a state that was saved and loaded after any command decides like the 
   CHECK(refused > 10);
 }
 
-TEST_CASE("replicas that have lost their count agree from the entry that begins minor 5") {
+TEST_CASE(
+    "replicas that have lost their count agree from the entry that begins protocol version 5") {
   Bounded original = full_pile(4);
   std::string by_place;
   original.save_by_place(by_place);
@@ -207,7 +208,7 @@ TEST_CASE("past the bound, few commands cost a copy of the state") {
   CHECK(RepairSource::count() - before == 3);
 }
 
-TEST_CASE("a refusal stands for a second, for commands of its kind that are no shorter") {
+TEST_CASE("a rejection is cached for a second, for same-type commands at least as long") {
   // Strings of 5,000, 100 and 10 bytes were stored under a higher size limit.
   Bounded machine{type_of<Pile>()};
   for (const std::size_t bytes : {5000U, 100U, 10U}) keep(machine, bytes);

@@ -126,7 +126,7 @@ struct AllKinds {
   std::array<std::set<u16>, 2> sets{{{1, 2}, {}}};
 };
 
-TEST_CASE("a shape has the words that snapshots hold") {
+TEST_CASE("a schema has the text that snapshots store") {
   CHECK(shape_of_state<AllKinds>() ==
         "bits=hashed table from (positive whole number of 8 bits) to (list of (true|false))\n"
         "both=list (number of 64 bits, enum of 8 bits (off 0, on 1))\n"
@@ -138,7 +138,7 @@ TEST_CASE("a shape has the words that snapshots hold") {
         "when=units of 1/1 s in a whole number of 64 bits since 1970\n");
 }
 
-TEST_CASE("a state is measured without its bytes") {
+TEST_CASE("a state's size is computed without encoding it") {
   CHECK(size_of_fields(AllKinds{}) == encode(AllKinds{}).size());
 }
 

@@ -102,7 +102,7 @@ class Desk {
   std::optional<machine::AdminCommand> order_;
 };
 
-TEST_CASE("a struct is a state machine, and its commands are words") {
+TEST_CASE("a struct is a state machine, and its commands are parsed from text") {
   Desk desk{type_of<Counter>()};
   CHECK(desk.call({"add", "5"}) == "(integer) 5");
   CHECK(desk.call({"ADD", "-7"}) == "(integer) -2");
@@ -121,7 +121,7 @@ TEST_CASE("a command that throws is answered with its text") {
   CHECK(desk.call({"get"}) == "(integer) 2");  // changes are not rolled back
 }
 
-TEST_CASE("a call in a session runs once, also if it throws") {
+TEST_CASE("a call in a session runs once, even if it throws") {
   Desk desk{type_of<Counter>()};
   const std::string id = desk.open_session();
   for (int i = 0; i < 2; ++i) {
@@ -149,14 +149,14 @@ TEST_CASE("a reply that is too large is an error") {
   CHECK(desk.call({"large", "8000000"}) == "(error) ERR reply is too large");
 }
 
-TEST_CASE("an order to the nodes has the same form with every type") {
+TEST_CASE("an admin command has the same encoding for every state machine type") {
   Desk desk{type_of<Counter>()};
   CHECK(desk.call({"raft.replace", "2", "77"}) == "OK");
   REQUIRE(desk.order().has_value());
   CHECK(desk.order()->operands[1] == 77);
 }
 
-TEST_CASE("any bytes are a command or are skipped") {
+TEST_CASE("arbitrary bytes decode as a command or are skipped") {
   Desk desk{type_of<Counter>()};
   const std::vector<Bytes> args{as_bytes("add"), as_bytes("5")};
   std::vector<std::byte> payload;

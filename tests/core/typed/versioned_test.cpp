@@ -156,7 +156,7 @@ struct OwnVersion {
 };
 // NOLINTEND(readability-identifier-naming)
 
-TEST_CASE("one struct can stand for several versions, and a switch can pass over some") {
+TEST_CASE("one struct can stand for several versions, and a switch can skip some") {
   Running5<LastClock> steps;
   steps.call({"tick"});
   Running5<LastClock> at_once;
@@ -175,7 +175,7 @@ TEST_CASE("a state that equals a new one is upgraded like any other") {
   CHECK(clock.call({"tick"}) == ":1003");
 }
 
-TEST_CASE("a program without version 1 goes on only with a state that is made anew") {
+TEST_CASE("a program without version 1 continues only from a fresh state") {
   Running5<LaterClock> clock;
   CHECK(clock.switch_to(3, true).empty());
   CHECK(clock.call({"tick"}) == ":3");

@@ -326,7 +326,7 @@ TEST_CASE("frames are accepted from one minor version ahead or behind, and from 
   CHECK(with_version(kFrameMajor + 1, kFrameMinor) == "version");
 }
 
-TEST_CASE("a reader of an earlier minor refuses the entry that begins a later one") {
+TEST_CASE("a reader of an earlier protocol version refuses the entry that begins a later one") {
   std::vector<Entry> entries = entries_of({"", ""}, Term{5});
   entries[1].info.kind = raft::entry_kind_of(kFrameMinor);
   std::vector<std::byte> frame;
@@ -339,7 +339,7 @@ TEST_CASE("a reader of an earlier minor refuses the entry that begins a later on
   CHECK_FALSE(ends_stream(FrameFault::entry));
 }
 
-TEST_CASE("an entry with a configuration needs minor 5, and a payload that is one") {
+TEST_CASE("a configuration entry needs protocol version 5 and a valid payload") {
   std::vector<std::byte> payload;
   raft::Configuration{{NodeId{1}, NodeId{2}}}.encode(payload);
   const auto frame_with = [](Bytes configuration) {
@@ -362,7 +362,7 @@ TEST_CASE("an entry with a configuration needs minor 5, and a payload that is on
   CHECK(fault(resealed(beyond)) == "body");
 }
 
-TEST_CASE("an invalid header is refused, and the fault is named") {
+TEST_CASE("an invalid header is refused, and the fault is reported") {
   const auto frame = frame_of(Ping{.token = 1});
   const auto with = [&](std::size_t at, u32 number) {
     auto changed = frame;

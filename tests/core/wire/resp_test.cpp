@@ -79,7 +79,7 @@ TEST_CASE("an inline request follows Redis' rules for quotes") {
   CHECK(requests_of("SET k \"\"\n") == std::vector<Request>{{"SET", "k", ""}});
 }
 
-TEST_CASE("empty lines and empty arrays are no requests") {
+TEST_CASE("empty lines and empty arrays are not requests") {
   CHECK(requests_of("\r\n\n   \r\n*0\r\n*-1\r\nPING\r\n\r\n") == std::vector<Request>{{"PING"}});
 }
 

@@ -19,7 +19,7 @@ TEST_CASE("a hash has a salt of its own, and accepts only its password") {
   CHECK(!password_in(std::string(kPasswordBytesMax + 1, 'a'), "file"));
 }
 
-TEST_CASE("a wrong line of users is named by its number, and is not quoted") {
+TEST_CASE("an invalid line of users is reported by its number, and is not quoted") {
   const std::string first = "# People\r\n\r\nann\tread  " + kSesame + " # since May\r\n";
   CHECK(Users::parse(first, "users").value().find("ann")->rights == Rights::read);
   CHECK(!Users::parse("# nobody\n", "users"));
@@ -88,7 +88,7 @@ TEST_CASE("half a configuration of TLS or users is refused") {
   }
 }
 
-TEST_CASE("an appended authority is trusted or refused, and never passed over") {
+TEST_CASE("an appended CA is trusted or refused, and never skipped") {
   const Scratch own;
   const Scratch other;
   TlsFiles files = certify(own.path(), 7, 1);

@@ -93,7 +93,7 @@ TEST_CASE("the error for a value of the wrong kind has its line and column") {
   CHECK(complaint("- 1\n").starts_with("node.yml:1:1: expected"));
 }
 
-TEST_CASE("bytes that are no valid YAML get an error") {
+TEST_CASE("bytes that are not valid YAML get an error") {
   CHECK(complaint("cluster_id: [\n").starts_with("node.yml:"));
   CHECK(complaint(std::string(100'000, '[')).starts_with("node.yml:"));
   CHECK(complaint("a: *nothing\n").starts_with("node.yml:"));
@@ -208,7 +208,7 @@ TEST_CASE("a switch is on or off") {
   CHECK(set(config, key("cut_signals"), "2").error().text == "expected on or off, found '2'");
 }
 
-TEST_CASE("once the founders are known, peers only gives addresses") {
+TEST_CASE("once the initial members are known, the peers setting only supplies addresses") {
   Config config;
   REQUIRE(read_yaml(config, "cluster_id: 1\nnode_id: 4\ndata_dir: d\npeers: 2=b:1\n", "node.yml"));
   config.founders = {NodeId{1}};

@@ -311,7 +311,7 @@ TEST_CASE("two servers never share a directory") {
   CHECK(!Directory::open(place.path, false));
 }
 
-TEST_CASE("a server waits for the end of the one before") {
+TEST_CASE("a server waits for its predecessor to exit") {
   const Place place;
   auto first = std::make_optional(*Directory::open(place.path, false));
   std::thread ends{[&] {

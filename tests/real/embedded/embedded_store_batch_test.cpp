@@ -177,7 +177,7 @@ TEST_CASE("a full disk refuses a whole batch, unless it only erases") {
   small_disk() = {};
 }
 
-TEST_CASE("a store that is closed on a full disk has a witness for its last batch") {
+TEST_CASE("a store that is closed on a full disk has a sync marker for its last batch") {
   const std::size_t blocks = GENERATE(range(1U, 20U));
   CAPTURE(blocks);
   const Scratch scratch{quick_place()};

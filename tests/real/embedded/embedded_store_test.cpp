@@ -55,7 +55,7 @@ TEST_CASE("an embedded store equals a map, also after it was opened again") {
   }
 }
 
-TEST_CASE("a merge gives back the space of what was overwritten") {
+TEST_CASE("a merge reclaims the space of what was overwritten") {
   const Scratch directory;
   const std::string path = directory.path() + "/data";
   Bitcask store{path};
@@ -169,7 +169,7 @@ TEST_CASE("zeros in the last batch of a closed store are damage, and no torn wri
   CHECK_THROWS_WITH(Bitcask(scratch.path(), test::kSmall).get("key"), Catch::Contains("damaged"));
 }
 
-TEST_CASE("closing a synced store does not harm the child of a fork that went on with it") {
+TEST_CASE("closing a synced store does not harm the child of a fork that continued with it") {
   const Scratch scratch;
   {
     Bitcask store{scratch.path(), test::kSmall};
@@ -211,7 +211,7 @@ TEST_CASE("after a fork, closing a store still protects the last batch of either
   CHECK_THROWS_WITH(Bitcask(scratch.path(), test::kSmall), Catch::Contains("damaged"));
 }
 
-TEST_CASE("zeros in the last synced batch are damage, also if the store was never closed") {
+TEST_CASE("zeros in the last synced batch are damage, even if the store was never closed") {
   const int earlier_syncs = GENERATE(0, 3);
   const std::string last(3000, 'v');
   const Scratch scratch;
@@ -262,7 +262,7 @@ TEST_CASE("an embedded store whose directory was removed syncs nothing") {
   CHECK(error.ends_with(": No such file or directory"));
 }
 
-TEST_CASE("an embedded store says what is wrong") {
+TEST_CASE("an embedded store gives descriptive errors") {
   const Scratch directory;
   const std::string path = directory.path() + "/data";
   {

@@ -107,7 +107,7 @@ TEST_CASE("a hint whose sync fails on a thread ends the store") {
   CHECK(Bitcask{scratch.path()}.size() == 2000);
 }
 
-TEST_CASE("the child of a fork goes on with a store whose thread was syncing") {
+TEST_CASE("the child of a fork continues with a store whose thread was syncing") {
   const test::Scratch scratch;
   const pid_t parent = ::fork();
   REQUIRE(parent >= 0);
@@ -128,7 +128,7 @@ TEST_CASE("the child of a fork goes on with a store whose thread was syncing") {
   CHECK(Bitcask{scratch.path()}.size() == 3500);
 }
 
-TEST_CASE("threads give back the space of large files, also with few descriptors") {
+TEST_CASE("threads reclaim the space of large files, also with few descriptors") {
   const test::Scratch scratch;
   const std::string& path = scratch.path();
   const std::size_t descriptors = GENERATE(3U, 5U, 34U);

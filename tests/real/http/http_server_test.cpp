@@ -37,7 +37,7 @@ TEST_CASE("a request has a path, a query, a host and an origin") {
   CHECK(request->origin == "http://a");
 }
 
-TEST_CASE("the values of a query are decoded, and a broken escape is no request") {
+TEST_CASE("the values of a query are decoded, and a broken escape is not a request") {
   const auto request = parse_http(head("/set?key=%3Cb%3e+%26%3D&value=%00%ff"));
   REQUIRE(request.has_value());
   CHECK(request->query.at("key") == "<b> &=");
@@ -47,7 +47,7 @@ TEST_CASE("the values of a query are decoded, and a broken escape is no request"
   }
 }
 
-TEST_CASE("other bytes are no request") {
+TEST_CASE("other bytes are not a request") {
   for (const std::string_view text : {"", "\r\n\r\n", "GET\r\n\r\n", "GET / FTP/1.1\r\n\r\n",
                                       "GET x HTTP/1.1\r\n\r\n", "*1\r\n$4\r\nPING\r\n\r\n"}) {
     CHECK(!parse_http(text));

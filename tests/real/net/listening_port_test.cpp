@@ -35,7 +35,7 @@ class NoMoreFiles {
 
 }  // namespace
 
-TEST_CASE("when accepting fails, the port rests instead of trying without end") {
+TEST_CASE("when accepting fails, the port backs off instead of spinning") {
   Counter counter;
   Plain client{counter.port()};
   client.send("PING\r\n");

@@ -36,7 +36,7 @@ TEST_CASE("a log that is not read drops lines, and counts them when it is read a
   CHECK(text.contains(" lines were dropped here"));
 }
 
-TEST_CASE("repeated lines are limited by reason, also if each has another reason") {
+TEST_CASE("repeated lines are limited by reason, even if each has another reason") {
   u64 lines = 0;
   const ThreadLog counted{"info", [&](std::string_view, std::string_view) { lines += 1; }};
   RepeatedLines repeated;

@@ -16,7 +16,7 @@ Report clock_report(u64 wall_ms, u64 age_us, u64 stamp_ms) {
   return report;
 }
 
-TEST_CASE("a wrong clock is named, and an old report or an older member is not") {
+TEST_CASE("clock skew is reported, except from a stale report or an older member") {
   const std::array members{clock_report(90'000, 0, 80'000), clock_report(85'000, 5'000'000, 80'000),
                            clock_report(30'000, 0, 80'000), Report{}};
   CHECK(clock_note(members[0], members).empty());

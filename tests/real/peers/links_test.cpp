@@ -169,7 +169,7 @@ TEST_CASE("after hello, a frame in another's name or a second hello ends the lin
   }
 }
 
-TEST_CASE("a frame of an unknown kind is passed over, and any other invalid frame ends the link") {
+TEST_CASE("a frame of an unknown kind is skipped, and any other invalid frame ends the link") {
   Station one{NodeId{1}, three_ports()};
   Plain plain{one.config.listen_peers.port};
   plain.send(hello(kCluster, NodeId{2}, NodeId{1}));

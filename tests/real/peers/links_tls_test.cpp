@@ -50,7 +50,7 @@ TEST_CASE("a peer with a wrong certificate, or none, never reaches the core") {
   SECTION("another cluster") { files = certify(own, 8, id); }
   SECTION("another member") { files = certify(own, 7, 3); }
   SECTION("expired") { files = certify(own, 7, id, -1); }
-  SECTION("another authority") { files = certify(foreign.path(), 7, id); }
+  SECTION("another CA") { files = certify(foreign.path(), 7, id); }
   SECTION("a client") { files = issue_certificate(own, {.name = "client"}).value(); }
   files.ca = own + "/ca.crt";
   TwoStations::secure(wrong, TlsMode::on, files);
@@ -78,7 +78,7 @@ TEST_CASE("a node with optional TLS has a link to any other, with TLS if that ha
   CHECK(both.one.links->link_to({2})->stream.is_plain() == (other == TlsMode::off));
 }
 
-TEST_CASE("a link outlasts a new certificate, but not the removal of its authority") {
+TEST_CASE("a link outlasts a new certificate, but not the removal of its CA") {
   TwoStations both;
   const Scratch next;
   REQUIRE(both.link());

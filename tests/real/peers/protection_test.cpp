@@ -16,7 +16,7 @@ Report guarded_by(const std::string& users, TlsMode clients = TlsMode::on,
   return protection_of(config, users.empty() ? Users{} : Users::parse(users, "users").value());
 }
 
-TEST_CASE("a node is too weak only if each member guards more") {
+TEST_CASE("a node's security is too weak only if every member's is stricter") {
   const std::string readers = kThreeUsers + "default read nopass";
   const std::vector members{guarded_by(kThreeUsers, TlsMode::mutual), guarded_by(readers),
                             Report{}};

@@ -60,7 +60,7 @@ TEST_CASE("a pipeline is answered completely, even if its answers exceed the cli
   }
 }
 
-TEST_CASE("requests go to the core only while there is room for their answers") {
+TEST_CASE("requests go to the core only while there is space for their answers") {
   Counter counter;
   Plain client{counter.port()};
   std::string sent;
@@ -280,7 +280,7 @@ TEST_CASE("a client has one listing of keys in the core at a time") {
   }
 }
 
-TEST_CASE("clients with costly pipelines take turns, and a turn ends in time") {
+TEST_CASE("clients with costly pipelines take turns, and each turn is time-limited") {
   Counter counter;
   Plain busy{counter.port()};
   Plain bystander{counter.port()};
@@ -345,7 +345,7 @@ TEST_CASE("a command about the server is refused with too many words") {
   }
 }
 
-TEST_CASE("an empty buffer gives back the memory of a large burst") {
+TEST_CASE("an empty buffer reclaims the memory of a large burst") {
   ByteQueue queue;
   queue.back().resize(4 << 20);
   queue.consume(queue.size());

@@ -81,7 +81,7 @@ bool has_line(const std::string& info, const std::string& line) {
 
 }  // namespace
 
-TEST_CASE("every connection command of the table is carried out") {
+TEST_CASE("every connection command of the table is executed") {
   for (const auto& spec : kv::command_table().rows()) {
     if ((spec.flags & kv::kConnection) == 0 || spec.name == "watch") {
       continue;  // The core answers it.

@@ -60,7 +60,7 @@ TEST_CASE("a login counts for the requests behind it, and a wrong one changes no
   CHECK(port.clients->counters().logins_refused == 5);
 }
 
-TEST_CASE("each command needs its right") {
+TEST_CASE("each command needs its permission") {
   const auto is_denied = [](const std::string& login, const std::string& request) {
     GuardedCounter port;
     const std::string said = port.replies("AUTH " + login + "\n" + request);
@@ -88,7 +88,7 @@ TEST_CASE("each command needs its right") {
             .contains("-ERR "));
 }
 
-TEST_CASE("new rights hold for open connections, and a new password closes them") {
+TEST_CASE("new permissions apply to open connections, and a new password closes them") {
   GuardedCounter port;
   Plain client{port.port()};
   client.send("AUTH writer sesame\n");
@@ -127,7 +127,7 @@ TEST_CASE("a login that waits too long gets an error after which libraries ask a
   CHECK(port.replies(guesses + "AUTH reader sesame").contains("-LOADING "));
 }
 
-TEST_CASE("a guesser gains nothing by leaving, and delays only its own address and name") {
+TEST_CASE("a password guesser cannot evade the delay, and delays only its own address and name") {
   const Users users = Users::parse(kThreeUsers, "users").value();
   Logins logins{users};
   const auto admitted = [&](Duration since) {
@@ -182,7 +182,7 @@ TEST_CASE("a password that is replaced during its check is refused") {
   CHECK(!verdicts.front().user);
 }
 
-TEST_CASE("a mutual port serves a client only while it trusts the client's certificate") {
+TEST_CASE("a mutual TLS port serves a client only while it trusts the client's certificate") {
   const Scratch own;
   const Scratch next;
   GuardedCounter port;

@@ -16,7 +16,7 @@ TEST_CASE("the text of a configuration names voters, outgoing voters and learner
   CHECK(!members->find(NodeId{5})->votes());
 }
 
-TEST_CASE("any other text is no configuration") {
+TEST_CASE("malformed configuration text is rejected") {
   for (const char* text : {"", "voters", "voters, learners n1", "voters n2 n1", "voters n1 n1",
                            "voters n1 n4", "voters n1, learners n1", "voters n1 (joint with)"}) {
     CAPTURE(text);

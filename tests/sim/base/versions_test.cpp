@@ -161,7 +161,7 @@ TEST_CASE(
   CHECK(world.links().streams().stands(NodeId{1}, NodeId{2}));
 }
 
-TEST_CASE("a node that is two versions ahead takes no part, and the others continue") {
+TEST_CASE("a node that is two versions ahead does not participate, and the others continue") {
   World world{calm({0, 0, 2})};
   const Made made = run(world, seconds(5));
   CHECK(made.newer + made.older == 0);
@@ -171,7 +171,7 @@ TEST_CASE("a node that is two versions ahead takes no part, and the others conti
   CHECK(full_node(world, world.leader()).raft()->commit_index().value > 50);
 }
 
-TEST_CASE("a node that is upgraded by hand has its new version from its next start on") {
+TEST_CASE("a node that is upgraded manually has its new version from its next start on") {
   World world{calm({})};
   run(world, seconds(1));
   ScriptControls{world}.upgrade(NodeId{2}, 1);
@@ -219,7 +219,7 @@ TEST_CASE("drawn upgrades reach every allowed version, and all nodes still under
   CHECK(answers > 20 * 300);
 }
 
-TEST_CASE("beyond the bounds, an upgrade may bring a node two versions ahead") {
+TEST_CASE("outside the fault model, an upgrade may bring a node two versions ahead") {
   WorldOptions options = calm({});
   options.faults.upgrade_every = seconds(1);
   options.faults.upgrade_ahead_max = 2;

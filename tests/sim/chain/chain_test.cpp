@@ -88,7 +88,7 @@ TEST_CASE("a difference only in the state is told apart from one in the effects"
   CHECK_FALSE(parting->effects);
 }
 
-TEST_CASE("the first event that differs is named with its field") {
+TEST_CASE("the first event that differs is reported with its field") {
   const std::string head = header();
   const std::string before = R"({"i":4710,"c":1,"t":1,"n":1,"k":"x","d":"0","state":"0"})";
   const auto line = [&](const std::string& commit, const std::string& to) {

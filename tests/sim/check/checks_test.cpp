@@ -11,7 +11,7 @@
 namespace snowflk::sim {
 using snowflk::sim::testing::CheckedRun;
 
-TEST_CASE("worlds of the swarm keep all promises") {
+TEST_CASE("swarm worlds satisfy all properties") {
   u64 entries = 0;
   for (u64 seed = 1; seed <= 60; ++seed) {
     WorldOptions options = swarm_options(seed);
@@ -26,7 +26,7 @@ TEST_CASE("worlds of the swarm keep all promises") {
   CHECK(entries > 500);
 }
 
-TEST_CASE("a node whose keys differ from those of the log is found") {
+TEST_CASE("a node whose keys differ from those of the log is detected") {
   WorldOptions options;
   options.workload.operations = 40;
   options.workload.think_mean = milliseconds(2);

@@ -7,7 +7,7 @@
 namespace snowflk::sim {
 namespace {
 
-TEST_CASE("each property judges at least its floor of the worlds that have its feature") {
+TEST_CASE("each property is checked in a minimum share of the worlds that have its feature") {
   scenario::Scenario swarm;
   swarm.swarm = true;
   swarm.generator = kGeneratorVersion;
@@ -44,7 +44,7 @@ TEST_CASE("each property judges at least its floor of the worlds that have its f
   CHECK(worlds.size() - tried == 13);  // These are covered by the tests of user code.
 }
 
-TEST_CASE("a property has held, is broken, or has the first excuse that its check gave") {
+TEST_CASE("a property passes, fails, or has its checker's first skip reason") {
   CheckedProperties judged;
   judged.skip("rest", SkipReason::no_majority);
   judged.skip("rest", SkipReason::not_at_rest);

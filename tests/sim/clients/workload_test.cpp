@@ -62,7 +62,7 @@ TEST_CASE("clients use every command of the machine with every option, and the m
   }
 }
 
-TEST_CASE("such commands have keys, values and numbers of all kinds") {
+TEST_CASE("generated commands have keys, values and numbers of all kinds") {
   std::set<std::string> words_seen;
   std::size_t longest = 0;
   draw_many(of_any_kind(), [&](const std::vector<std::string>& words) {

@@ -106,7 +106,7 @@ TEST_CASE_METHOD(Fixture, "A power cut leaves each unsynced sector old or new, i
 }
 
 TEST_CASE_METHOD(Fixture,
-                 "Beyond the bounds, a power cut may leave garbage in an unsynced sector") {
+                 "outside the fault model, a power cut may leave garbage in an unsynced sector") {
   Content content{4096};
   write(content, 0, 4096, 1);
   content.sync();
@@ -178,7 +178,7 @@ TEST_CASE_METHOD(Fixture,
   CHECK(seen == std::set<unsigned char>{1, 2, 3});
 }
 
-TEST_CASE_METHOD(Fixture, "Rot flips one bit of durable data, and reads return it") {
+TEST_CASE_METHOD(Fixture, "Corruption flips one bit of durable data, and reads return it") {
   Content content{4096};
   write(content, 0, 4096, 0);
   content.sync();

@@ -347,7 +347,7 @@ TEST_CASE("A script can make the next operation of a kind fail") {
   CHECK_FALSE(bench.finish().refused);
 }
 
-TEST_CASE("Only a failed read can excuse a report of damage, also if a script orders it") {
+TEST_CASE("Only a failed read can justify a report of damage, even if a script orders it") {
   DiskBench bench = with_segment();
   bench.disk.fail_next(DiskActionKind::write);
   bench.write(kSegment, 0, 1);
@@ -358,7 +358,7 @@ TEST_CASE("Only a failed read can excuse a report of damage, also if a script or
   CHECK(bench.disk.was_harmed());
 }
 
-TEST_CASE("Rot flips one bit of a durable page, and reports its place") {
+TEST_CASE("Corruption flips one bit of a durable page, and reports its place") {
   DiskBench bench = with_segment();
   Prng prng{1, 1, 1};
   CHECK_FALSE(bench.disk.rot(prng));  // nothing to corrupt yet
@@ -492,7 +492,7 @@ void append_pages(DiskBench& bench, u64 first, u64 last) {
 
 }  // namespace
 
-TEST_CASE("Blemishes only hit settled pages, and disappear when they are lifted") {
+TEST_CASE("Sector faults only hit settled pages, and disappear when they are lifted") {
   for (u64 seed = 1; seed <= 20; ++seed) {
     DiskBench bench{seed};
     bench.issue(Create{.file = kSegment, .size = 4096 * 6});
@@ -513,7 +513,7 @@ TEST_CASE("Blemishes only hit settled pages, and disappear when they are lifted"
   }
 }
 
-TEST_CASE("A blemish that is repeated on an equal disk has the same effect") {
+TEST_CASE("A sector fault that is repeated on an equal disk has the same effect") {
   constexpr std::array kKinds{SectorFaultKind::bad_sector, SectorFaultKind::stale_read,
                               SectorFaultKind::misdirected_read,
                               SectorFaultKind::misdirected_write};

@@ -48,7 +48,7 @@ TEST_CASE("a stale page reads as zero, and the bytes around it as they are") {
   CHECK(bytes[96] == std::byte{1});
 }
 
-TEST_CASE("a blemish with `once` affects only one read") {
+TEST_CASE("a sector fault with `once` affects only one read") {
   SectorFaults blemishes;
   const PageBytes page{std::vector<std::byte>(kPageBytes, std::byte{9})};
   blemishes.add({.kind = SectorFaultKind::misdirected_read,

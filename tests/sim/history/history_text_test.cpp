@@ -48,7 +48,7 @@ HistoryBuilder rich_history() {
   return h;
 }
 
-TEST_CASE("an end must name the command and the key of the operation that it ends") {
+TEST_CASE("a completion must match the command and key of its invocation") {
   const auto other = read_history(
       "{\"process\":0,\"type\":\"invoke\",\"f\":\"GET\",\"args\":[\"x\"]}\n"
       "{\"process\":0,\"type\":\"ok\",\"f\":\"SET\",\"reply\":null}\n");
@@ -99,7 +99,7 @@ TEST_CASE("our own format is one JSON object per event") {
         "\"time\":1000000}\n");
 }
 
-TEST_CASE("a Knossos history of a register is judged") {
+TEST_CASE("a Knossos history of a register is checked") {
   const std::string good = R"(; a comment
 {:process 0, :type :invoke, :f :write, :value 1}
 {:process 1, :type :invoke, :f :read, :value nil}
@@ -120,7 +120,7 @@ TEST_CASE("a Knossos history of a register is judged") {
   CHECK(verdict_of(good + "{:process 1, :type :ok, :f :read, :value nil}") == "not_linearizable");
 }
 
-TEST_CASE("histories of independent registers, in one vector, with tags, are judged") {
+TEST_CASE("histories of independent registers, in one vector, with tags, are checked") {
   const std::string text = R"(
 [#jepsen.history.Op{:index 0, :time 5, :type :invoke, :process 0, :f :write, :value [1 7]}
  {:type :ok, :process 0, :f :write, :value [1 7]}
@@ -138,7 +138,7 @@ TEST_CASE("histories of independent registers, in one vector, with tags, are jud
   CHECK(verdict_of(seven) == "not_linearizable");
 }
 
-TEST_CASE("a key-value log of Porcupine is judged") {
+TEST_CASE("a key-value log of Porcupine is checked") {
   const std::string log = R"({:process 0, :type :invoke, :f :append, :key "4", :value "x 0 0 y"}
 {:process 1, :type :invoke, :f :get, :key "4", :value nil}
 {:process 1, :type :ok, :f :get, :key "4", :value ""}
@@ -153,7 +153,7 @@ TEST_CASE("a key-value log of Porcupine is judged") {
         "not_linearizable");
 }
 
-TEST_CASE("the lines of a Jepsen log are judged") {
+TEST_CASE("the lines of a Jepsen log are checked") {
   const std::string log =
       "INFO  jepsen.core - Worker 0 starting\n"
       "INFO  jepsen.util - 0\t:invoke\t:write\t3\n"
@@ -171,7 +171,7 @@ TEST_CASE("the lines of a Jepsen log are judged") {
                    "INFO  jepsen.util - 1\t:ok\t:read\t4\n") == "not_linearizable");
 }
 
-TEST_CASE("a history.txt and the lines of today's jepsen.log are judged") {
+TEST_CASE("a history.txt and the lines of today's jepsen.log are checked") {
   const std::string now = "2026-01-02 03:04:05,001{GMT}\tINFO\t[jepsen worker 0] jepsen.util: ";
   for (const std::string& before : {std::string{}, now}) {
     INFO(before);
@@ -186,7 +186,7 @@ TEST_CASE("a history.txt and the lines of today's jepsen.log are judged") {
   }
 }
 
-TEST_CASE("an incomplete line or list is refused, and not passed over") {
+TEST_CASE("an incomplete line or list is refused, and not skipped") {
   CHECK(verdict_of("0\t:invoke\t:write\t1\n0\t:ok\n") ==
         "2: expected :read, :write ... after the type of the event");
   CHECK(verdict_of("0 :invoke :read nil\n0 ok :read 2\n") ==
@@ -227,7 +227,7 @@ TEST_CASE("a transaction reads and writes its registers at once") {
         "1: expected [[:r key value] [:w key value] ...] as :value of txn");
 }
 
-TEST_CASE("every key can have a value at first") {
+TEST_CASE("every key can have an initial value") {
   const auto history = read_history(
       "({:process 0, :type :invoke, :f :read, :value nil}\n"
       " {:process 0, :type :ok, :f :read, :value 0})");
@@ -236,7 +236,7 @@ TEST_CASE("every key can have a value at first") {
   CHECK(judge_linearizable(with_first_values(*history, "0")).judgement == Judgement::linearizable);
 }
 
-TEST_CASE("an array of Porcupine's operations is judged by its times") {
+TEST_CASE("an array of Porcupine's operations is checked by its times") {
   const std::string array = R"([
     {"ClientId":0,"Input":{"Op":1,"Key":"x","Value":"1"},"Call":0,"Output":{},"Return":10},
     {"ClientId":1,"Input":{"Op":"get","Key":"x"},"Call":CALL,"Output":{"Value":""},"Return":20}])";
@@ -329,7 +329,7 @@ TEST_CASE("a hundred thousand brackets are refused without recursion") {
   CHECK(verdict_of(tags) == "1: expected at most 64 nested brackets");
 }
 
-TEST_CASE("a history may begin with a byte order mark, and UTF-16 is named") {
+TEST_CASE("a history may begin with a byte order mark, and UTF-16 is reported") {
   const std::string events = "{:process 0 :type :invoke :f :write :value 1}\r\n";
   CHECK(verdict_of("\xef\xbb\xbf" + events) == "linearizable");
   CHECK(verdict_of("\xff\xfe" + events) == "1: the file is in UTF-16: save it as UTF-8");

@@ -34,7 +34,7 @@ TEST_CASE("a read after a write returns what was written") {
   CHECK(judge(h) == kNo);
 }
 
-TEST_CASE("only a key with a deadline may vanish, and it never comes back") {
+TEST_CASE("only a key with an expiry may vanish, and it never comes back") {
   HistoryBuilder h;
   h.done(1, "SET x 1 PX 5", "OK");
   h.done(1, "RENAME x y", "OK");
@@ -50,7 +50,7 @@ TEST_CASE("only a key with a deadline may vanish, and it never comes back") {
   CHECK(judge(kept) == kNo);
 }
 
-TEST_CASE("a stale read is named with the write that it missed") {
+TEST_CASE("a stale read is reported with the write that it missed") {
   HistoryBuilder h;
   h.done(1, "SET y 9", "OK");
   h.done(1, "SET x 1", "OK");
@@ -68,7 +68,7 @@ TEST_CASE("a stale read is named with the write that it missed") {
   CHECK(verdict.operations[2] == OperationId{4});
 }
 
-TEST_CASE("a value that nobody wrote is named alone") {
+TEST_CASE("a read of a value that was never written is reported on its own") {
   HistoryBuilder h;
   for (int i = 0; i < 50; ++i) h.done(1, "SET x " + std::to_string(i), "OK");
   h.done(2, "GET x", "77");
@@ -207,7 +207,7 @@ TEST_CASE("a command of several keys sees them at one point in time") {
   CHECK(judge(torn) == kNo);
 }
 
-TEST_CASE("a read of a part of a value is judged as one of the whole") {
+TEST_CASE("a read of a part of a value is checked as one of the whole") {
   HistoryBuilder h;
   h.done(1, "SET x abc", "OK");
   h.done(2, "GETRANGE x 1 2", "bc");
@@ -219,7 +219,7 @@ TEST_CASE("a read of a part of a value is judged as one of the whole") {
   CHECK(judge(stale) == kNo);
 }
 
-TEST_CASE("DBSIZE makes the search judge all keys together") {
+TEST_CASE("DBSIZE makes the search check all keys together") {
   HistoryBuilder h;
   h.done(1, "SET a 1", "OK");
   h.done(1, "SET b 1", "OK");
@@ -337,7 +337,7 @@ HistoryBuilder wrong_register(u64 seed) {
 
 }  // namespace
 
-TEST_CASE("the few operations to name are found in a bounded number of steps") {
+TEST_CASE("a small counterexample is found in a bounded number of steps") {
   u64 steps = 0;
   std::size_t named = 0;
   for (u64 seed = 0; seed < 40; ++seed) {
@@ -576,7 +576,7 @@ History busy_history(u64 size, u64 processes, u64 keys) {
 
 }  // namespace
 
-TEST_CASE("a million operations are judged in about as many steps") {
+TEST_CASE("a million operations are checked in about as many steps") {
   for (const u64 keys : {1ULL, 1'000ULL}) {
     const History history =
         busy_history(snowflk::testing::cases_of(50'000, 1'000'000, 1'000'000), 20, keys);

@@ -105,7 +105,7 @@ u64 require_legal(const History& history, const KeyOrder& key) {
 
 }  // namespace
 
-TEST_CASE("the longest order is legal, and no other order gets further") {
+TEST_CASE("the longest partial linearization is legal and maximal") {
   const u64 histories = snowflk::testing::cases_of(300, 3000, 60'000);
   u64 stuck = 0;
   for (u64 seed = 0; seed < histories; ++seed) {
@@ -126,7 +126,7 @@ TEST_CASE("the longest order is legal, and no other order gets further") {
   CHECK(stuck < histories / 2);
 }
 
-TEST_CASE("the order of a search that runs out of steps is legal too") {
+TEST_CASE("the partial linearization of a search that runs out of steps is legal too") {
   u64 undecided = 0;
   for (u64 seed = 0; seed < 300; ++seed) {
     CAPTURE(seed);
@@ -141,7 +141,7 @@ TEST_CASE("the order of a search that runs out of steps is legal too") {
   CHECK(undecided > 30);
 }
 
-TEST_CASE("the order goes on up to a stale read, however old its value is") {
+TEST_CASE("the partial linearization extends up to a stale read, however old its value is") {
   testing::HistoryBuilder h;
   for (int value = 0; value < 5000; ++value) h.done(1, "SET x " + std::to_string(value), "OK");
   const OperationId first = h.done(2, "GET x", "4000");
@@ -153,7 +153,7 @@ TEST_CASE("the order goes on up to a stale read, however old its value is") {
   CHECK(keys[0].is_proven);
 }
 
-TEST_CASE("two different replies never look the same on a page") {
+TEST_CASE("two different replies never look the same in the HTML report") {
   const std::vector<std::string_view> words{"MGET", "a", "b"};
   const auto mismatch = [&](std::string_view expected, std::string_view got) {
     return page::mismatch_label(*parse_command(words), testing::HistoryBuilder::resp(expected),

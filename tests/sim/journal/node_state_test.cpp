@@ -26,7 +26,7 @@ void reload(World& world, Saved& saved) {
   }
 }
 
-TEST_CASE("nodes that were loaded from their saved states go on as before") {
+TEST_CASE("nodes that were loaded from their saved states continue as before") {
   for (u64 seed = 1; seed <= 30; ++seed) {
     CAPTURE(seed);
     WorldOptions options = swarm_options(seed);
@@ -45,7 +45,7 @@ TEST_CASE("nodes that were loaded from their saved states go on as before") {
   }
 }
 
-TEST_CASE("bytes that are no state of a node are refused") {
+TEST_CASE("bytes that are not a state of a node are refused") {
   const WorldOptions options;
   World world{options};
   while (world.step(VirtualTime{seconds(1).value})) {

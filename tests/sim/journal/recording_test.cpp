@@ -53,7 +53,7 @@ World repeated(const std::string& file) {
   return std::move(*world);
 }
 
-TEST_CASE("a recorded node takes its inputs again, and the others are down") {
+TEST_CASE("a recorded node replays its inputs, and the others are down") {
   const World world = repeated(recorded());
   CHECK(world.counters().events == 5);
   CHECK(world.now() == VirtualTime{4});
@@ -115,7 +115,7 @@ std::vector<Journalled> journals_of(const WorldOptions& options, NodeId id) {
   return journals;
 }
 
-TEST_CASE("the journals of a node in a random world are repeated with equal effects") {
+TEST_CASE("the journals of a node in a random world are replayed with identical effects") {
   for (u32 seed = 1; seed <= snowflk::testing::cases_of(4, 20, 200); ++seed) {
     CAPTURE(seed);
     const WorldOptions options = swarm_options(seed);

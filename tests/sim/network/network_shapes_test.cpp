@@ -41,7 +41,7 @@ TEST_CASE("in a ring each node sees its two neighbours") {
   CHECK(open_links(NetworkShape::ring, crossed) == "13 15 23 24 31 32 42 45 51 54");
 }
 
-TEST_CASE("a node with one friend sees that one, and the others see each other") {
+TEST_CASE("a node linked to one peer sees only that peer, and the others see each other") {
   CHECK(open_links(NetworkShape::one_friend, in_order(4)) == "12 21 23 24 32 34 42 43");
 }
 

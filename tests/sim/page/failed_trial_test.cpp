@@ -7,7 +7,7 @@
 namespace snowflk::sim::page {
 namespace {
 
-TEST_CASE("a failed trial adds its state to the page, and another trial's state does not show") {
+TEST_CASE("only a failed probe adds its state to the HTML report") {
   const bool is_kept = GENERATE(true, false);
   const auto file = *scenario::parse(R"({"story": "S.", "script": [{"until": "leader"}]})");
   Columns columns{file, file.nodes};

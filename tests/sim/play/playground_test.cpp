@@ -129,7 +129,7 @@ TEST_CASE("an action keeps the past of a lesson, of a recorded schedule and of a
   }
 }
 
-TEST_CASE("the playground says why it refuses, and can go on") {
+TEST_CASE("the playground says why it refuses, and can continue") {
   Playground playground;
   const Moment end = EventDigests{kFiveNodes}.moments.back();
   const auto refusal = [&](std::string_view steps) {

@@ -7,7 +7,7 @@
 namespace snowflk::sim::scenario {
 namespace {
 
-TEST_CASE("a scenario without storage holds for protocol nodes too") {
+TEST_CASE("a scenario without storage holds for Raft-only nodes too") {
   const std::string name = GENERATE("replication/figure8", "election/isolated_leader");
   std::ostringstream text;
   text << std::ifstream{SNOWFLK_SOURCE_DIR "/scenarios/" + name + ".json"}.rdbuf();
@@ -19,7 +19,7 @@ TEST_CASE("a scenario without storage holds for protocol nodes too") {
   CHECK(result.steps_done == scenario->script.size());
 }
 
-TEST_CASE("a scenario with protocol nodes is refused if it needs whole ones") {
+TEST_CASE("a scenario with Raft-only nodes is refused if it needs full nodes") {
   const auto why_not = [](const std::string& members) {
     const auto scenario = parse(R"({"story": "s", "mode": "protocol", )" + members + "}");
     return scenario ? "" : scenario.error().text;
@@ -37,7 +37,7 @@ TEST_CASE("an election timer from before the healing does not count against the 
   for (const u64 seed : {6907U, 8390U, 90910U}) CHECK_FALSE(run(scenario, seed, nullptr).violation);
 }
 
-TEST_CASE("a world of protocol nodes goes on from a copy as it does itself") {
+TEST_CASE("a world of Raft-only nodes continues from a copy as it does itself") {
   const Scenario scenario = scenario_of(R"("swarm": true, "mode": "protocol")");
   for (u64 seed = 1; seed <= 10; ++seed) {
     const RunResult plain = run(scenario, seed, nullptr, {.with_state = true});

@@ -92,7 +92,7 @@ std::string noticed_within(const stores::Survives& survives) {
   return fmt::format("{}", fmt::join(noticed, ", "));
 }
 
-TEST_CASE("a store gets the faults that it claims to survive, and no others") {
+TEST_CASE("a store gets only the faults in its fault model") {
   const std::string all = "duplicates, gaps, late timers, reordering, restarts";
   CHECK(noticed_within({}) == all);
   CHECK(noticed_within({.down = 1, .pauses = false, .drift_ppm = 10}) == all);
@@ -109,7 +109,7 @@ TEST_CASE("a store gets the faults that it claims to survive, and no others") {
         "duplicates");
 }
 
-TEST_CASE("a script that goes beyond a claim is named as such") {
+TEST_CASE("a script that exceeds the fault model is reported") {
   const auto goes_beyond = [](std::string_view claim, const stores::Survives& survives,
                               std::string_view steps) {
     const std::string text =

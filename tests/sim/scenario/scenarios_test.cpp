@@ -136,7 +136,7 @@ TEST_CASE("a held message is delivered, doubled or dropped by type and link") {
              "no such message waits: deliver request_vote on 1 -> 2"));
 }
 
-TEST_CASE("a held disk operation is finished by hand, and a failed one stops the node") {
+TEST_CASE("a held disk operation is finished manually, and a failed one stops the node") {
   CHECK(sentence_of(R"({"hold_disk": 2}, {"propose": ["SET", "x", 1], "to": 1},
     {"until": {"last_index": {"2": 2}}}, {"finish": 2, "operation": "write"}, {"run": "1ms"},
     {"finish": 2, "operation": "sync"}, {"until": "idle"}, {"release_disk": 2})")

@@ -66,7 +66,7 @@ TEST_CASE("an invalid version is refused with a reason") {
             .starts_with("x:1: $.faults.upgrade_ahead_max: "));
 }
 
-TEST_CASE("the story tells upgrades, and that versions refuse each other's messages") {
+TEST_CASE("the story reports upgrades, and that versions refuse each other's messages") {
   const std::string text = story::told(
       R"({"story": "s", "script": [{"until": "leader", "as": "a"}, {"upgrade": 1, "version": 1},
           {"restart": 1}, {"run": "1s"}, {"upgrade": 1, "version": 0}, {"restart": 1}]})",
@@ -79,7 +79,7 @@ TEST_CASE("the story tells upgrades, and that versions refuse each other's messa
   CHECK(story::has(apart, "their versions are too far apart"));
 }
 
-TEST_CASE("a scene shows a node's version only if it is not that of this build") {
+TEST_CASE("a world summary shows a node's version only if it is not that of this build") {
   WorldOptions options;
   options.versions = {0, 1};
   World world{options};
@@ -90,7 +90,7 @@ TEST_CASE("a scene shows a node's version only if it is not that of this build")
   CHECK(story::count_of(text, "version ") == 1);
 }
 
-TEST_CASE("upgrades are counted as faults, and the ledger names them") {
+TEST_CASE("upgrades are counted as faults, and fault coverage lists them") {
   const Scenario scenario = scenario_of(R"("nodes": 5, "duration": "10s",
                                           "faults": {"upgrade_every": "3s"},
                                           "workload": {"operations": 300})");

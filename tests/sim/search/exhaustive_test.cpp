@@ -78,7 +78,7 @@ std::expected<Progress, std::string> loaded(std::string_view bytes,
 
 }  // namespace
 
-TEST_CASE("small worlds have this many states, and no violation") {
+TEST_CASE("small worlds have the expected number of states, and no violation") {
   struct Case {
     Bounds bounds;
     u64 states = 0;
@@ -110,7 +110,7 @@ TEST_CASE("small worlds have this many states, and no violation") {
   }
 }
 
-TEST_CASE("the distribution of pieces changes nothing, not even the path to each state") {
+TEST_CASE("how work is partitioned changes nothing, not even the path to each state") {
   const Bounds bounds = many_states();
   const Result alone = explore(bounds);
   CHECK(alone.states > snowflk::testing::cases_of(400, 1000, 1000) * Search::kPieces);

@@ -16,7 +16,7 @@ Recording schedule_with(const std::string& keys) {
 
 std::string finding_of(const Recording& recording) { return try_out(recording).failure.sentence; }
 
-TEST_CASE("a free start and free timers leave each disk as it was") {
+TEST_CASE("unscripting startup and timers leaves each disk unchanged") {
   const Recording exact = schedule_with(R"("heal": false,
     "by_hand": ["timers", "messages", "disks"], "script": [
       {"release_disk": 1}, {"release_disk": 2}, {"campaign": 1}, {"exchange": [1, 2, 3]},
@@ -27,7 +27,7 @@ TEST_CASE("a free start and free timers leave each disk as it was") {
   CHECK(finding_of(with_timers_from(exact, 4)).empty());
 }
 
-TEST_CASE("a disk that runs by itself does so beyond a later by_hand") {
+TEST_CASE("an unscripted disk stays automatic after a later by_hand step") {
   const Recording exact = schedule_with(R"("heal": false, "nodes": 1, "by_hand": ["timers"],
     "script": [{"campaign": 1}, {"by_hand": ["disks"]}, {"propose": ["SET", "a", "1"]},
       {"finish": 1, "all": true}], "expect": {"value": {"a": "1"}})");
@@ -36,7 +36,7 @@ TEST_CASE("a disk that runs by itself does so beyond a later by_hand") {
   CHECK(finding_of(with_disk_released_from(exact, 1, 1)).empty());
 }
 
-TEST_CASE("a free end keeps commands and faults, and kinds of steps go together") {
+TEST_CASE("unscripting the tail keeps commands and faults, and steps are removed by kind") {
   const Recording exact = schedule_with(R"("heal": false, "by_hand": ["timers", "messages"],
     "script": [{"campaign": 1}, {"exchange": [1, 2]}, {"crash": 3},
       {"propose": ["GET", "a"]}, {"propose": ["GET", "b"]}, {"propose": ["GET", "c"]},
@@ -51,7 +51,7 @@ TEST_CASE("a free end keeps commands and faults, and kinds of steps go together"
   CHECK(without_kind(exact, "propose").scenario.script.size() == 4);
 }
 
-TEST_CASE("a compaction replaces the writes that fill segments, also with reads by hand") {
+TEST_CASE("a compaction replaces the writes that fill segments, also with reads manually") {
   std::string writes;
   for (int at = 0; at < 100; ++at) writes += R"(, {"propose": ["SET", "a", "1"]})";
   const Recording exact = schedule_with(R"("heal": false, "nodes": 1, "by_hand": ["reads"],
@@ -68,7 +68,7 @@ TEST_CASE("a compaction replaces the writes that fill segments, also with reads 
   CHECK(try_out(without_steps(*best, 2, 101)).failure.is_like(failure));
 }
 
-TEST_CASE("a message that the run has lost need not arrive at the healing") {
+TEST_CASE("a message that the run dropped need not arrive when faults heal") {
   const auto read = scenario::parse(R"({"story": "Nobody hears n1.", "heal": false, "script": [
     {"after": "10ms", "isolate": 1}, {"campaign": 1, "pre_vote": false}, {"run": "20ms"}]})");
   REQUIRE(read.has_value());

@@ -93,7 +93,7 @@ TEST_CASE("a drawn divergence exceeds the fault model if the nodes cannot repair
   CHECK(scenario::run_in(*scenario, options, nullptr).exceeds_model);
 }
 
-TEST_CASE("a stale page exceeds the fault model until its batch can have a witness") {
+TEST_CASE("a stale page exceeds the fault model until its batch can have a sync marker") {
   const auto exceeds_after = [](const std::string& wait) {
     const auto scenario = scenario::parse(R"({"story": "The last page is stale.", "nodes": 1,
       "heal": false, "script": [{"until": {"role": {"1": "leader"}}}, {"run": ")" +
@@ -108,7 +108,7 @@ TEST_CASE("a stale page exceeds the fault model until its batch can have a witne
   CHECK(!exceeds_after("2s"));
 }
 
-TEST_CASE("a founder that is lost before its cluster begins exceeds the fault model") {
+TEST_CASE("an initial member that is lost before its cluster begins exceeds the fault model") {
   const auto scenario = scenario::parse(R"({"story": "n2 never starts.", "nodes": 3,
     "node": {"introductions": true}, "script": [{"leave_out": 2, "how": "down"}]})");
   REQUIRE(scenario.has_value());
@@ -150,7 +150,7 @@ TEST_CASE("a run that fails in the reads after the healing is recorded with its 
   CHECK(try_out(*written, written->seed).failure.sentence == failure.sentence);
 }
 
-TEST_CASE("a transaction keeps its result when a write before its token goes") {
+TEST_CASE("a transaction keeps its result when a write before its WATCH is removed") {
   const auto scenario = scenario::parse(R"({
     "story": "A watched key stays unchanged.", "form": 2, "nodes": 1, "script": [
       {"after": "1s", "propose": ["SET", "other", "1"]},
@@ -271,7 +271,7 @@ u64 count_of(const Recording& recording, scenario::Verb verb) {
       std::ranges::count(recording.scenario.script, verb, &scenario::Step::verb));
 }
 
-TEST_CASE("released timers and disks run by themselves only from that step on") {
+TEST_CASE("unscripted timers and disks run automatically only from that step on") {
   using scenario::Verb;
   Recording recording;
   recording.scenario.by_hand = {"timers", "disks"};

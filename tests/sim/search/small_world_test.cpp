@@ -196,7 +196,7 @@ TEST_CASE("while members change, renaming and encoding do not affect the next st
   CHECK(joint > 20);
 }
 
-TEST_CASE("crashes are dealt to founders and to newcomers in every way") {
+TEST_CASE("crashes are distributed over initial and joining nodes in every way") {
   // Both crashes go to one initial member or one joining node, to two of a kind, or one to each.
   CHECK(first_worlds({.nodes = 4, .crashes = 2, .changes = 1, .newcomers = 2}).size() == 5);
   CHECK(first_worlds({.nodes = 4, .crashes = 2}).size() == 2);
@@ -275,7 +275,7 @@ TEST_CASE("real nodes that take the same path end in the same state") {
   CHECK(said > 60);
 }
 
-TEST_CASE("two leaders of a term are found, even if the first has stepped down") {
+TEST_CASE("two leaders of a term are detected, even if the first has stepped down") {
   SmallWorld world = quiet_world();
   CHECK(property_of(became_leader(world, 0, 1)) == "none");
   CHECK(property_of(became_leader(world, 0, 1)) == "none");
@@ -283,7 +283,7 @@ TEST_CASE("two leaders of a term are found, even if the first has stepped down")
   CHECK(property_of(became_leader(world, 2, 1)) == "election_safety");
 }
 
-TEST_CASE("logs that agree on an entry but not on those before it are found") {
+TEST_CASE("logs that agree on an entry but not on those before it are detected") {
   SmallWorld world = quiet_world();
   holds(world.nodes[0], 3, log_of({1, 3}));
   holds(world.nodes[1], 3, log_of({1, 3, 3}));
@@ -293,7 +293,7 @@ TEST_CASE("logs that agree on an entry but not on those before it are found") {
   CHECK(property_of(broken_by(world, 3, 2)) == "log_matching");
 }
 
-TEST_CASE("a committed entry that is not on a majority's disks is found") {
+TEST_CASE("a committed entry that is not on a majority's disks is detected") {
   SmallWorld world = quiet_world();
   for (u32 id = 0; id < 2; ++id) holds(world.nodes[id], 1, log_of({1}));
   world.nodes[0].commit = 1;
@@ -320,7 +320,7 @@ TEST_CASE("a committed entry needs both majorities of a joint configuration, and
   }
 }
 
-TEST_CASE("two different entries committed at one index are found") {
+TEST_CASE("two different entries committed at one index are detected") {
   SmallWorld world = quiet_world();
   for (u32 id = 0; id < 2; ++id) holds(world.nodes[id], 2, log_of({1}));
   world.nodes[0].commit = 1;
@@ -331,7 +331,7 @@ TEST_CASE("two different entries committed at one index are found") {
   CHECK(property_of(broken_by(world, 3, 2)) == "state_machine_safety");
 }
 
-TEST_CASE("a leader of a later term that lacks a committed entry is found") {
+TEST_CASE("a leader of a later term that lacks a committed entry is detected") {
   SmallWorld world = quiet_world();
   for (u32 id = 0; id < 2; ++id) holds(world.nodes[id], 2, log_of({2}));
   world.nodes[0].commit = 1;

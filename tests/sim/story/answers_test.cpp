@@ -4,13 +4,13 @@
 namespace snowflk::sim::story {
 namespace {
 
-TEST_CASE("a command that a node refuses is told with the node's error") {
+TEST_CASE("a command that a node refuses is reported with the node's error") {
   const std::string text = told(file("election/isolated_leader.json"), 7);
   CHECK(has(text, "client 1 gets OK for SET x everybody\n"));
   CHECK(has(text, "client 2 learns that SET x alone failed: ABORTED "));
 }
 
-TEST_CASE("a command fails if its node is down, and is in doubt if its node crashes") {
+TEST_CASE("a command fails if its node is down, and has an unknown outcome if its node crashes") {
   const std::string text = told(R"({"story": "s", "script": [
       {"until": "leader", "as": "old"}, {"run": "100ms"},
       {"hold": "append_entries"}, {"propose": ["SET", "x", 1], "to": "old"}, {"run": "20ms"},

@@ -61,7 +61,7 @@ class OrderFixture {
 
 constexpr ReadFinished kFailed{.file = {}, .offset = 0, .length = 0, .failed = true};
 
-TEST_CASE("counted events are told with their own time if no line about another node came since") {
+TEST_CASE("aggregated events keep their time if no line about another node came since") {
   OrderFixture of;
   for (i64 ms = 1; ms <= 4; ++ms) of.happen(ms, 1, kFailed);
   of.happen(9, 1, DiskStalled{});
@@ -69,7 +69,7 @@ TEST_CASE("counted events are told with their own time if no line about another 
             "   0.004000  n1    down                 (3 times more: its disk fails to read)\n"));
 }
 
-TEST_CASE("counted events that are told late name the time when they happened") {
+TEST_CASE("aggregated events that are printed late show when they happened") {
   OrderFixture of;
   for (i64 ms = 1; ms <= 4; ++ms) of.happen(ms, 1, kFailed);
   of.happen(2 + 4, 2, DiskStalled{});

@@ -33,7 +33,7 @@ TEST_CASE("a server that hears its leader refuses a vote request and its term") 
   CHECK(has(text, "1  refuses its vote to n3 in term 2: it recently heard from its leader, n1\n"));
 }
 
-TEST_CASE("a refused pre-vote is told in one line with its reason") {
+TEST_CASE("a refused pre-vote is reported in one line with its reason") {
   const std::string rejoin = told(file("election/disruptive_rejoin.json"), 1);
   CHECK(has(rejoin, "rejects the pre-vote of n3: it recently heard from its leader, n1\n"));
   CHECK(has(rejoin, "rejects the pre-vote of n3: it leads term 1\n"));
@@ -41,7 +41,7 @@ TEST_CASE("a refused pre-vote is told in one line with its reason") {
             "rejects the pre-vote of n1: it is in term 3 already\n"));
 }
 
-TEST_CASE("the story tells the consistency check and the search for the point of agreement") {
+TEST_CASE("the story shows the consistency check and log backtracking") {
   const std::string text = told(file("replication/figure7.json"), 3);
   CHECK(has(text, "lacks entry 10: refuses the entries after it, as its log ends at 4\n"));
   CHECK(has(text, "n1    leader            8  lowers nextIndex to 5 for n3\n"));
@@ -64,7 +64,7 @@ TEST_CASE("entries that a leader sent ahead beyond a gap are refused only once")
   CHECK(!has(text, "lacks entry 7: refuses the entries after it, as its log ends at 5\n"));
 }
 
-TEST_CASE("in a run of many operations, only refusals that depend on the logs are told") {
+TEST_CASE("in a run of many operations, only refusals that depend on the logs are reported") {
   const std::string text = told(R"({"story": "Any.", "swarm": true, "generator": 9})", 13, false);
   CHECK(!has(text, "it voted for"));
   CHECK(!has(text, "rejects the pre-vote"));

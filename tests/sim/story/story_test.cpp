@@ -9,7 +9,7 @@
 namespace snowflk::sim::story {
 namespace {
 
-TEST_CASE("the story of an isolated leader tells what it appends, commits and removes") {
+TEST_CASE("the story of an isolated leader shows what it appends, commits and removes") {
   const std::string text = told(file("election/isolated_leader.json"), 7);
   CHECK(has(text, "appends entry 1: no-op (term 1)"));
   CHECK(has(text, "appends entry 3: SET x alone (term 1)"));
@@ -26,7 +26,8 @@ TEST_CASE("the story of figure 8 shows the logs as the figure draws them") {
   CHECK(has(text, "commits entries 2 to 3: no-op, no-op"));
 }
 
-TEST_CASE("in a run of many operations commits are gathered, and single entries are not told") {
+TEST_CASE(
+    "in a run of many operations commits are summarized, and single entries are not reported") {
   const std::string text =
       told(R"({"story": "s", "workload": {"clients": 3, "operations": 300}})", 1, false);
   CHECK(has(text, "commits entries "));
@@ -34,7 +35,8 @@ TEST_CASE("in a run of many operations commits are gathered, and single entries 
   CHECK(std::ranges::count(text, '\n') < 60);
 }
 
-TEST_CASE("a leader's entries are told before a log shows them, even in a run of many operations") {
+TEST_CASE(
+    "a leader's entries are reported before a log shows them, even in a run of many operations") {
   const std::string text = told(file("replication/duplicates_and_reordering.json"), 1, false);
   CHECK(has(text, "appends entries 2 to 3\n"));
   CHECK(has(text, "appends entries 4 to 102, commits entries 1 to 102\n"));
@@ -66,14 +68,14 @@ TEST_CASE("frequent events of clients, clocks and disks are summed up in a line 
   CHECK(gathered.take(VirtualTime{11} + seconds(1), false).size() == 1);
 }
 
-TEST_CASE("an entry is told with its own term") {
+TEST_CASE("an entry is reported with its own term") {
   const std::string figure7 = told(file("replication/figure7.json"), 3);
   CHECK(has(figure7, "appends entries 5 to 11: SET x 5, SET x 6 … no-op (terms 4 5 5 6 6 6 8)\n"));
   const std::string append = told(file("bugs/S10_append_to_an_entry_of_another_term.json"), 1);
   CHECK(has(append, "appends entries 2 to 3: SET x 2, no-op (terms 2 3)\n"));
 }
 
-TEST_CASE("an entry is told as the same command when it is appended and when it is committed") {
+TEST_CASE("an entry is reported as the same command when it is appended and when it is committed") {
   const std::string full = told(file("storage/disk_full.json"), 1);
   CHECK(has(full, ": SET key4 "));
   CHECK(!has(full, ": command"));
@@ -100,7 +102,7 @@ TEST_CASE("a node is called by the name that the script gave it last") {
   CHECK(!has(text.substr(named), "(early)"));
 }
 
-TEST_CASE("what a node does again and again is told once and counted") {
+TEST_CASE("what a node does repeatedly is reported once and counted") {
   const std::string text = told(R"({"story": "s", "script": [{"until": "leader", "as": "l"},
     {"isolate": "l"}, {"until": "leader", "as": "m"}, {"run": "5s"}]})",
                                 1);

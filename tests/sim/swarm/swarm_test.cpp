@@ -13,7 +13,8 @@ namespace {
 
 constexpr u64 kDrawn = 500;
 
-TEST_CASE("within the bounds only a minority of disks is damaged, and no sector becomes garbage") {
+TEST_CASE(
+    "within the fault model only a minority of disks is damaged, and no sector becomes garbage") {
   for (u64 seed = 1; seed <= kDrawn; ++seed) {
     const WorldOptions options = swarm_options(seed);
     // Since protocol version 5, a single node keeps serving despite corrupt values.
@@ -24,7 +25,7 @@ TEST_CASE("within the bounds only a minority of disks is damaged, and no sector 
   }
 }
 
-TEST_CASE("beyond the bounds, half of the disks or more may be damaged") {
+TEST_CASE("outside the fault model, half of the disks or more may be damaged") {
   u64 hopeless = 0;
   for (u64 seed = 1; seed <= kDrawn; ++seed) {
     const WorldOptions options = swarm_options(seed, kGeneratorVersion, Mode::beyond);
@@ -244,7 +245,7 @@ TEST_CASE("generator version 8 only adds to what version 7 draws") {
   CHECK(with_stops > kDrawn / 6);
 }
 
-TEST_CASE("one world in four looks for one sort of bug") {
+TEST_CASE("one world in four targets one class of bug") {
   u64 special = 0;
   u64 one_by_one = 0;
   for (u64 seed = 1; seed <= kDrawn; ++seed) {
@@ -310,7 +311,7 @@ TEST_CASE("lite worlds are small, and have reliable disks and clocks") {
   }
 }
 
-TEST_CASE("most worlds have the configuration of a server, and focuses meet other faults") {
+TEST_CASE("most worlds have the configuration of a server, and profiles mix with other faults") {
   u64 as_a_server = 0;
   u64 full_and_damaged = 0;
   for (u64 seed = 1; seed <= 4 * kDrawn; ++seed) {

@@ -56,7 +56,7 @@ TEST_CASE("any event of a random world can be restored") {
   goes_back_and_forth(R"({"story": "A random world.", "swarm": true})", 8);
 }
 
-TEST_CASE("what a script does by hand is restored too") {
+TEST_CASE("what a script does manually is restored too") {
   goes_back_and_forth(R"({
     "story": "The leader is cut off, a node crashes and starts again, a disk is full for a while.",
     "nodes": 3,
@@ -97,7 +97,7 @@ TEST_CASE("the number of copies of a world is limited, however long the run is")
   CHECK(timeline.at(399'999)->world.counters().events == 399'999);
 }
 
-TEST_CASE("a scene shows the leader, the messages on their way and the waiting clients") {
+TEST_CASE("a world summary shows the leader, in-flight messages and waiting clients") {
   const auto scenario = scenario::parse(R"({
     "story": "A leader, cut off.", "nodes": 3,
     "script": [{"until": "leader", "as": "old"}, {"isolate": "old"},

@@ -90,7 +90,7 @@ TEST_CASE("a change to a fork is named, and does not affect the original") {
   CHECK(state::digest_of(world) == before);
 }
 
-TEST_CASE("a bit that rots on a disk is in the state") {
+TEST_CASE("a flipped bit on disk is part of the state") {
   World world{options_of(11)};
   run(world, 3000);
   const NodeId node{1};

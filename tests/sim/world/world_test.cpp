@@ -170,7 +170,7 @@ TEST_CASE("A paused node takes no steps, and catches up when it is resumed") {
   CHECK(commit_of(world, victim.value) == commit_of(world, leader.value));
 }
 
-TEST_CASE("A trap kills a node right after the effect that it names") {
+TEST_CASE("A crash trigger kills a node right after the effect that it names") {
   World world{quiet(7)};
   ScriptControls{world}.arm_trap(
       Trap{.node = NodeId{2}, .effect = "sync", .nth = 3, .before = false});
@@ -305,7 +305,7 @@ TEST_CASE("A failed sync stops the node, and it recovers when it restarts") {
   CHECK(commit_of(world, 1) == commit_of(world, 2));
 }
 
-TEST_CASE("A node that finds rot in its log refuses to serve, and the others continue") {
+TEST_CASE("A node that finds corruption in its log refuses to serve, and the others continue") {
   World world{quiet(13)};
   const NodeId leader = elect(world);
   const NodeId victim{leader.value % 3 + 1};

@@ -28,7 +28,7 @@ void expect_end(int status) {
   CHECK(WEXITSTATUS(status) == 7);
 }
 
-TEST_CASE("two signals at once are one request, also if the work ends between them") {
+TEST_CASE("two signals at once are one request, even if the work ends between them") {
   for (const int signal : {SIGINT, SIGTERM}) {
     CAPTURE(signal);
     expect_end(status_of([&] {
@@ -43,7 +43,7 @@ TEST_CASE("two signals at once are one request, also if the work ends between th
   }
 }
 
-TEST_CASE("a second signal two seconds later ends the process") {
+TEST_CASE("a second signal two seconds later terminates the process") {
   const int status = status_of([] {
     const StopSignals signals;
     std::raise(SIGINT);

@@ -92,7 +92,7 @@ TEST_CASE("parallel.sh says what is wrong, and its exit code whether a retry may
 }
 
 TEST_CASE(
-    "jobs of GNU parallel that are started by hand find their shard, or have their own seeds") {
+    "jobs of GNU parallel that are started manually find their shard, or have their own seeds") {
   const Scratch scratch;
   const Ran shards = shell(scratch,
                            "parallel -j1 -N0 \"$SNOWFLK\" sim campaign run --mode lite --count 9 "

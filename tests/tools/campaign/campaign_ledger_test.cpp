@@ -143,7 +143,7 @@ TEST_CASE("a campaign counts what a swarm of its seeds counts, and names the sam
   CHECK(contains(swarm.out, " never=" + std::to_string(never) + "\n"));
 }
 
-TEST_CASE("a ledger of shards that were killed, resumed and merged twice counts each seed once") {
+TEST_CASE("coverage of shards that were killed, resumed and merged twice counts each seed once") {
   const Scratch scratch;
   REQUIRE(snowflk(scratch, kRun + "k --out whole").exit == 0);
   const std::string line = kRun + "k --shard 0/1";
@@ -194,7 +194,7 @@ TEST_CASE("a ledger of shards that were killed, resumed and merged twice counts 
   CHECK(sums[0].weak.undecided == file.weak.undecided);
 }
 
-TEST_CASE("a shard is resumed with a ledger if and only if it began with one") {
+TEST_CASE("a shard resumes with fault coverage if and only if it started with it") {
   const Scratch scratch;
   const std::string with = "sim campaign run --mode lite --count 2 --ledger --name ";
   const std::string without = "sim campaign run --mode lite --count 2 --name ";
@@ -274,7 +274,7 @@ TEST_CASE("a line that contradicts what it counts is refused") {
   CHECK(contains(refused(twice), "r:5: " + elsewhere));
 }
 
-TEST_CASE("merged ledgers are a union, and name what they count once for each campaign") {
+TEST_CASE("merged fault coverage is a union, and lists its counters once per campaign") {
   const Scratch scratch;
   std::vector<std::string> files;
   files.push_back(scratch.file("a", ledger_results(ledger_identity(0), 100, {5, 0, 0})));
@@ -333,7 +333,7 @@ TEST_CASE("merged ledgers are a union, and name what they count once for each ca
   CHECK(!problem_of(changed(once, R"("undecided":[2])", R"("undecided":[])")).empty());
 }
 
-TEST_CASE("if many seeds are undecided, the first of them are named") {
+TEST_CASE("if many seeds are undecided, the first of them are reported") {
   const Scratch scratch;
   std::vector<u64> seeds(40);
   std::iota(seeds.begin(), seeds.end(), u64{1});

@@ -105,7 +105,7 @@ TEST_CASE("the shards run each seed of a campaign once, with the same results as
   CHECK(together == alone);
 }
 
-TEST_CASE("a campaign that is killed again and again ends with the bytes of one that was not") {
+TEST_CASE("a campaign that is killed repeatedly ends with the bytes of one that was not") {
   const Scratch scratch;
   scratch.file("sometimes.json", kSometimes);
   const std::vector<std::string> arguments{"sim",     "campaign", "run",    "sometimes.json",

@@ -4,7 +4,7 @@
 
 namespace snowflk::host::cli {
 
-TEST_CASE("the ledger counts each acknowledged write once, and each lost one") {
+TEST_CASE("the write tracker counts each acknowledged write once, and each lost one") {
   WriteLedger ledger{2};
   const auto first = ledger.next();
   ledger.acknowledged(first, "of an earlier demo");

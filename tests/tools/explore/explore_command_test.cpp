@@ -28,7 +28,7 @@ TEST_CASE("an exhaustive search prints the same counts for any number of jobs") 
   CHECK(contains(json.out, R"("states":12975,"transitions":37210,"depth":26,"complete":true)"));
 }
 
-TEST_CASE("a search that stops is kept, and ends with the same counts when it is resumed") {
+TEST_CASE("a search that stops is saved, and ends with the same counts when it is resumed") {
   const Scratch scratch;
   const Ran stopped = snowflk(scratch, kSmall + " --budget-states 5000 --save kept");
   CHECK(stopped.exit == 8);
@@ -45,7 +45,7 @@ TEST_CASE("a search that stops is kept, and ends with the same counts when it is
   CHECK_FALSE(contains(full.out, "to go on"));
 }
 
-TEST_CASE("sim explore refuses wrong options in one line") {
+TEST_CASE("sim explore refuses invalid options in one line") {
   const Scratch scratch;
   const auto refused = [&](const std::string& arguments, const std::string& why) {
     check_refused(scratch, "sim explore " + arguments, why);
@@ -61,7 +61,7 @@ TEST_CASE("sim explore refuses wrong options in one line") {
           "it is not a saved search");
 }
 
-TEST_CASE("an option of another strategy is refused, and so is one that a kept search has") {
+TEST_CASE("an option of another strategy is refused, and so is one that a saved search has") {
   const Scratch scratch;
   const auto refused = [&](const std::string& arguments, const std::string& why) {
     check_refused(scratch, "sim explore " + arguments, why);
@@ -90,7 +90,7 @@ TEST_CASE("an option of another strategy is refused, and so is one that a kept s
   refused("--exhaustive --resume e --old-messages", kept("--old-messages"));
 }
 
-TEST_CASE("an exhaustive search that has spent its CPU time is kept") {
+TEST_CASE("an exhaustive search that has spent its CPU time is saved") {
   const Scratch scratch;
   const Ran stopped = snowflk(scratch, kSmall + " --budget 1ms");
   CHECK(stopped.exit == 8);
@@ -113,7 +113,7 @@ TEST_CASE("an exhaustive search that is killed can be resumed") {
   CHECK_FALSE(lines_of(rest.out).back().starts_with("states=1 "));
 }
 
-TEST_CASE("a new search never replaces a kept one, nor any other file") {
+TEST_CASE("a new search never replaces a saved one, nor any other file") {
   const Scratch scratch;
   const auto stays = [&](const std::string& arguments, const std::string& file,
                          const std::string& why = "another search or something else") {

@@ -152,7 +152,7 @@ TEST_CASE("a search that is killed can be resumed") {
   CHECK(counts_of(rest) == counts_of(once));
 }
 
-TEST_CASE("a kept search with any damaged member is refused") {
+TEST_CASE("a search checkpoint with any corrupt field is rejected") {
   for (const std::string strategy : {"--crash-points", "--priorities", "--forks"}) {
     const Scratch scratch;
     scratch.file("plain.json", R"({"story": "A plain world.", "nodes": 3, "duration": "400ms"})");
@@ -231,7 +231,7 @@ TEST_CASE("a run says so if its crash point or fork never came") {
   CHECK_FALSE(contains(fails.out, "missed"));
 }
 
-TEST_CASE("a search that is stopped by a signal has no verdict, and is kept") {
+TEST_CASE("a search that is stopped by a signal has no verdict, and is saved") {
   for (const std::string strategy : {"priorities", "forks", "crash-points"}) {
     for (const std::string signal : {"TERM", "INT"}) {
       CAPTURE(strategy, signal);
@@ -249,7 +249,7 @@ TEST_CASE("a search that is stopped by a signal has no verdict, and is kept") {
   }
 }
 
-TEST_CASE("the strategies that try runs refuse wrong options in one line") {
+TEST_CASE("the strategies that try runs refuse invalid options in one line") {
   const Scratch scratch;
   const auto refused = [&](const std::string& arguments, const std::string& why) {
     check_refused(scratch, "sim explore " + arguments, why);

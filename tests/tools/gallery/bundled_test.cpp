@@ -56,7 +56,7 @@ TEST_CASE("every command that takes a scenario takes a bundled one") {
   }
 }
 
-TEST_CASE("a file goes before the bundled scenario of its name, and a directory does not") {
+TEST_CASE("a file overrides the bundled scenario of its name, and a directory does not") {
   const Scratch scratch;
   scratch.file("figure8", R"({"story": "My own.", "script": [{"until": "leader"}]})");
   CHECK(contains(snowflk(scratch, "sim run figure8").out, "\nMy own.\n"));

@@ -25,7 +25,7 @@ TEST_CASE("a hunt depends on its seed and its shard, and not on its jobs") {
   CHECK(hunted(scratch, "--runs 20") == hunted(scratch, "--runs 20 --jobs 2"));
 }
 
-TEST_CASE("a corpus reaches what its hunt reached, also when it is distilled") {
+TEST_CASE("a corpus reproduces its hunt's coverage, even after distilling") {
   const Scratch scratch;
   const std::string hunt = "--without corpus,whole ";
   const auto first = hunted(scratch, hunt + "--runs 200 --corpus all");
@@ -43,7 +43,7 @@ TEST_CASE("a hunt that uses up its budget exits with 0") {
   CHECK(hunted(Scratch{}, "--without corpus,whole --budget 2s")["failures"].empty());
 }
 
-TEST_CASE("a hunt refuses wrong arguments and corpora before it begins") {
+TEST_CASE("a hunt refuses invalid arguments and corpora before it begins") {
   const Scratch scratch;
   check_refused(scratch, "sim hunt --runs 0", "--runs");
   check_refused(scratch, "sim hunt --runs 5 --budget 1s", "--budget");

@@ -22,11 +22,11 @@ void check_hunt(const std::string& broken, const std::string& right) {
   CHECK(contains(read_whole(scratch.path(failures[0]["page"])), "<html"));
 }
 
-TEST_CASE("a hunt finds a mutant of the core, shrinks it and writes its page") {
+TEST_CASE("a hunt finds a mutant of the core, shrinks it and writes its HTML report") {
   check_hunt(SNOWFLK_BINARY_DIR "/tests/snowflk_planted_B27", SNOWFLK_BINARY_DIR "/bin/snowflk");
 }
 
-TEST_CASE("a hunt finds a mistake in a user's Raft") {
+TEST_CASE("a hunt finds a bug in a user's Raft") {
   const std::string raft = SNOWFLK_BINARY_DIR "/bin/my_raft";
   check_hunt("MISTAKE=commit " + raft, raft);
   const Ran ran = run_program(Scratch{}, "MISTAKE=truncate " + raft,

@@ -155,7 +155,7 @@ TEST_CASE("rules spare declarations, assertions and the parts of longer statemen
   CHECK(made_of("  const u64 sum =\n      add(a, b);").empty());
 }
 
-TEST_CASE("a random mutant changes its own line, also if other lines are equal") {
+TEST_CASE("a random mutant changes its own line, even if other lines are equal") {
   const plant::File file{"a.cpp", "void f() {\n  go();\n}\nvoid g() {\n  go();\n}\n"};
   const plant::Tree tree{{file}};
   std::vector<plant::Change> changes = plant::changes_of(file);

@@ -35,7 +35,7 @@ TEST_CASE("priorities and forks find a mutant, and the failure can be shrunk") {
   }
 }
 
-TEST_CASE("the story says so if a check fails only in a trial at rest") {
+TEST_CASE("the story says so if a check fails only in a quiescent probe") {
   const Scratch scratch;
   scratch.file("late.json", R"({"story": "Late.", "swarm": true, "generator": 9, "duration": "4s",
       "seed": 828, "priorities": {"depth": 3, "steps": 2000, "window": "20ms"}})");
@@ -47,7 +47,7 @@ TEST_CASE("the story says so if a check fails only in a trial at rest") {
   CHECK_FALSE(contains(snowflk(scratch, "sim run late.json").out, told));
 }
 
-TEST_CASE("protocol nodes find a mutant of Raft, and the shrunk failure passes without it") {
+TEST_CASE("Raft-only nodes find a mutant of Raft, and the shrunk failure passes without it") {
   const Scratch scratch;
   const std::string mutant = SNOWFLK_BINARY_DIR "/tests/snowflk_planted_B43";
   const Ran found =

@@ -37,7 +37,7 @@ TEST_CASE("a failure that only a second run shows is shrunk and explained") {
   CHECK(contains(run("explain small.json").out, "determinism"));
 }
 
-TEST_CASE("a campaign that runs every seed twice catches an order by addresses") {
+TEST_CASE("a campaign that runs every seed twice catches address-dependent ordering") {
   const Scratch scratch;
   const Ran ran = planted(scratch, "pointer_order", "sim swarm --seeds 1..30 --twice 1");
   INFO(ran.out << ran.err);
@@ -62,7 +62,7 @@ TEST_CASE("an uninitialised read is caught by running twice, and named") {
   CHECK(contains(shown.out, R"("k":"became_leader")"));
 }
 
-TEST_CASE("an uninitialised read that decides when something happens is named by that effect") {
+TEST_CASE("an uninitialised read that decides when something happens is reported by that effect") {
   const Scratch scratch;
   const Ran named =
       planted(scratch, "uninitialised_timeout", "sim bisect " + kIsolatedLeader + " --seed 3");
@@ -72,7 +72,7 @@ TEST_CASE("an uninitialised read that decides when something happens is named by
          contains(named.out, ".node.raft.election_deadline")));
 }
 
-TEST_CASE("an order by addresses is caught by running twice, and named") {
+TEST_CASE("address-dependent ordering is caught by running twice, and reported") {
   const Scratch scratch;
   const Ran named = planted(scratch, "pointer_order", "sim bisect " + kSwarm + " --seed 3");
   INFO(named.out << named.err);

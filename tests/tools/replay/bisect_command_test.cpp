@@ -75,7 +75,7 @@ TEST_CASE("for two chain files, the event between the checkpoints that differ is
   CHECK(snowflk(scratch, "sim replay b").exit == 9);
 }
 
-TEST_CASE("for two traces, the first line and field that differ are named") {
+TEST_CASE("for two traces, the first line and field that differ are reported") {
   const Scratch scratch;
   REQUIRE(snowflk(scratch, "sim run " + kScenario + " --seed 3 --trace a").exit == 0);
   std::string other = read_whole(scratch.path("a"));

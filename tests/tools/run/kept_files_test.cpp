@@ -61,7 +61,7 @@ TEST_CASE("snowflk.chain/1: a chain file is replayed up to the first digest that
   CHECK(lines_of(ran.out).back().starts_with("verdict=diverged"));
 }
 
-TEST_CASE("a history in NDJSON is judged") {
+TEST_CASE("a history in NDJSON is checked") {
   const KeptRuns runs;
   const Ran ran = runs.snowflk("sim check short.ndjson");
   CHECK(ran.exit == 0);
@@ -90,7 +90,7 @@ TEST_CASE("snowflk.campaign.merged/2: a merged file is merged again") {
 }
 
 // The same seed may give a different run in another build, so only the same build may resume.
-TEST_CASE("a campaign and a search of another build are refused by its name, and stay") {
+TEST_CASE("a campaign or search from another build is rejected and left unchanged") {
   const KeptRuns runs;
   const auto refused = [&](const std::string& arguments, const std::string& file,
                            const std::string& why) {

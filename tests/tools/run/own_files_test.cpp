@@ -32,7 +32,7 @@ TEST_CASE("the history, the trace and the chain of a random world are read again
   CHECK(undecided * 5 <= worlds);
 }
 
-TEST_CASE("sim check judges calls in sessions, and skips the commands of operators") {
+TEST_CASE("sim check checks calls in sessions, and skips the commands of operators") {
   const Scratch scratch;
   const auto done = [](const std::string& name, const std::string& args, const std::string& reply) {
     const std::string head = R"({"process": 1, "f": ")" + name + R"(", "type": )";

@@ -46,7 +46,7 @@ TEST_CASE("a run that is packed and unpacked has every member again") {
   CHECK(pack(again) == pack(run));
 }
 
-TEST_CASE("the rule that a failure broke reaches the process that judges the seeds") {
+TEST_CASE("the rule that a failure broke reaches the process that checks the seeds") {
   SearchDriver driver{kLibraryPolicy};
   std::string rule;
   driver.run_seeds(

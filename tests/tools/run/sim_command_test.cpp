@@ -72,7 +72,7 @@ TEST_CASE("several seeds end with a summary, and each gives the same result as w
   CHECK(lines_of(one.out).back() == lines[2]);
 }
 
-TEST_CASE("a run that fails says why, leaves a trace, and names the command that repeats it") {
+TEST_CASE("a run that fails says why, leaves a trace, and names the command that reproduces it") {
   const Scratch scratch;
   scratch.file("impossible.json", kImpossible);
   const Ran ran = snowflk(scratch, "sim run impossible.json --seed 3");
@@ -116,7 +116,7 @@ TEST_CASE("a scenario with comments is explained, and its page marks the steps")
   CHECK(snowflk(scratch, "sim explain never.json --page -").exit == 1);
 }
 
-TEST_CASE("a trace is replayed event by event, and the first one that differs is named") {
+TEST_CASE("a trace is replayed event by event, and the first one that differs is reported") {
   const Scratch scratch;
   REQUIRE(snowflk(scratch, "sim run " + kIsolated + " --seed 7 --trace t.trace").exit == 0);
   CHECK(snowflk(scratch, "sim run t.trace").err ==
@@ -210,7 +210,7 @@ TEST_CASE("--tla writes the actions of the specification, and does not change th
   CHECK(snowflk(scratch, "sim run " + kIsolated + " --seeds 1..2 --tla t").exit == 1);
 }
 
-TEST_CASE("a file that is no trace is refused in one line") {
+TEST_CASE("a file that is not a trace is refused in one line") {
   const Scratch scratch;
   REQUIRE(snowflk(scratch, "sim run " + kIsolated + " --seed 7 --trace t.trace").exit == 0);
   const std::string whole = read_whole(scratch.path("t.trace"));
@@ -237,7 +237,7 @@ TEST_CASE("a file that is no trace is refused in one line") {
   }
 }
 
-TEST_CASE("a wrong scenario or command line gets one line and exit code 1") {
+TEST_CASE("an invalid scenario or command line gets one line and exit code 1") {
   const Scratch scratch;
   scratch.file("key.json", "{\"story\": \"s\",\n \"nodez\": 3}");
   scratch.file("deep.json", std::string(100'000, '['));
@@ -340,7 +340,7 @@ TEST_CASE("a swarm that has spent its budget ends without a verdict") {
   CHECK(contains(lines_of(ran.out).back(), " not_run="));
 }
 
-TEST_CASE("a ledger that cannot be written is reported before anything is run") {
+TEST_CASE("a coverage file that cannot be written is reported before anything is run") {
   const Scratch scratch;
   const Ran ran = snowflk(scratch, "sim swarm --seeds 1..1000000 --ledger no/where");
   CHECK(ran.exit == 2);
@@ -412,7 +412,7 @@ TEST_CASE("--help lists the exit codes, and docs/reference/CLI.md the same ones"
   CHECK_FALSE(contains(help.out, "--json VALUE"));  // a flag
 }
 
-TEST_CASE("a mistake in a script is reported with file and place, and gives exit code 1") {
+TEST_CASE("an error in a script is reported with file and place, and gives exit code 1") {
   const Scratch scratch;
   scratch.file("s.json", R"({"story": "s", "script": [{"deliver": "request_vote"}]})");
   const Ran ran = snowflk(scratch, "sim run s.json");
@@ -446,7 +446,7 @@ TEST_CASE("for each seed, the swarm prints which faults were drawn and how often
   CHECK(one.out.find("came: ") != std::string::npos);
 }
 
-TEST_CASE("the command that repeats a swarm's seed has its mode and generator") {
+TEST_CASE("the command that reproduces a swarm's seed has its mode and generator") {
   const Scratch scratch;
   const Ran lite = snowflk(scratch, "sim swarm --mode lite --seeds 3 --json");
   CHECK(contains(lite.out, R"("mode":"lite")"));
@@ -502,7 +502,7 @@ TEST_CASE("an unknown option is named, with the nearest one that exists") {
   CHECK(ran.err.find("run has no option --sed; the nearest is \"--seed\"") != std::string::npos);
 }
 
-TEST_CASE("a trace cannot go to standard output, and a device is no scenario") {
+TEST_CASE("a trace cannot go to standard output, and a device is not a scenario") {
   const Scratch scratch;
   scratch.file("s.json", R"({"story": "s"})");
   const Ran dash = snowflk(scratch, "sim run s.json --trace -");

@@ -59,7 +59,7 @@ TEST_CASE("a script that no schedule can repeat loses its needless steps") {
   CHECK(snowflk(scratch, "sim run less.json --failures none").exit == 3);
 }
 
-TEST_CASE("an until that does not come keeps the step that prevents it") {
+TEST_CASE("shrinking an until step that times out keeps the step that blocks it") {
   const Scratch scratch;
   scratch.file("s.json", R"({"story": "Nobody leads.", "script": [{"run": "1ms"},
     {"cut": ["1<->2", "1<->3", "2<->3"]}, {"run": "1s"}, {"until": "leader", "within": "2s"}]})");
@@ -76,7 +76,7 @@ TEST_CASE("sim shrink says what to do with an expectation that fails without any
   CHECK(contains(ran.out, "cannot show a cause: correct $.expect.value.z (line 5) in s.json, or "));
 }
 
-TEST_CASE("sim shrink writes its page when its runs are used up") {
+TEST_CASE("sim shrink writes its HTML report when its runs are used up") {
   const Scratch scratch;
   scratch.file("s.json", two_writes(R"(], "expect": {"value": {"x": 1}}})"));
   const Ran ran = snowflk(scratch, "sim shrink s.json --runs 1 --page less.html");

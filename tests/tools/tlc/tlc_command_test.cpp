@@ -74,7 +74,7 @@ TEST_CASE("a signal ends sim tlc and TLC, and leaves no files") {
   CHECK(::kill(std::stoi(read_whole(place.scratch().path("java.id"))), 0) != 0);
 }
 
-TEST_CASE("sim tlc refuses wrong files in one line") {
+TEST_CASE("sim tlc refuses invalid files in one line") {
   const Place place{"exit 1"};
   const Scratch& scratch = place.scratch();
   const std::string good = "--raft raft.tla --tlc 'a b;c:.jar'";

@@ -72,7 +72,7 @@ TEST_CASE("a term that came without a message of the specification is compared t
   CHECK(contains(tlc_lines(kHeader + heard + "}")->module, "[mterm |-> 1]"));  // earlier versions
 }
 
-TEST_CASE("the lines for TLC end where no run can go on") {
+TEST_CASE("the lines for TLC end where no run can continue") {
   const std::string heard =
       R"({"server":2,"action":"UpdateTerm","from":1,"sent":6,)" + kRequest + "," + kAfter + "}\n";
   const auto unsent = tlc_lines(kHeader + kAsks + heard);
@@ -88,7 +88,7 @@ TEST_CASE("the lines for TLC end where no run can go on") {
   CHECK(violated->after.sentence == "It did.");
 }
 
-TEST_CASE("what is no trace for TLC is refused with its line") {
+TEST_CASE("an invalid TLC trace is rejected with its line number") {
   CHECK(contains(tlc_lines("").error().sentence, "found an empty line"));
   CHECK(contains(tlc_lines("{}").error().sentence, "it is no trace for TLC"));
   CHECK(contains(tlc_lines("\x80").error().sentence, "expected a JSON object"));

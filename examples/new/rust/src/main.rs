@@ -16,49 +16,50 @@ impl Raft for MyRaft {
 
     fn on_timeout(&mut self, n: &mut Node) {
         eprintln!("the timer has fired, and nothing happens yet");
-        // TODO (stage "elections"): A follower or candidate increments its term, votes for itself,
-        // resets its timer, and sends request_vote to all. A single node wins at once.
-        // TODO (stage "elections"): A leader sends append_entries to all, and sets its timer to the
-        // heartbeat interval.
-        // To send a message: n.send(peer, "request_vote", serde_json::json!({"term": 1}))
+        // Exercise (stage "elections"): A follower or candidate increments its term, votes for
+        // itself, resets its timer, and sends request_vote to all. A single node wins at once.
+        // Exercise (stage "elections"): A leader sends append_entries to all, and sets its timer to
+        // the heartbeat interval. To send a message: n.send(peer, "request_vote",
+        // serde_json::json!({"term": 1}))
     }
 
     fn on_message(&mut self, n: &mut Node, from: usize, name: &str, body: &Value) {
-        // TODO (stage "elections"): If the message has a higher term, adopt it, clear the vote, and
-        // become a follower with an election timer.
-        // TODO (stage "crashes"): Whenever the term or vote changes, call n.store_vote().
+        // Exercise (stage "elections"): If the message has a higher term, adopt it, clear the vote,
+        // and become a follower with an election timer.
+        // Exercise (stage "crashes"): Whenever the term or vote changes, call n.store_vote().
         match name {
             "request_vote" => {
-                // TODO (stage "elections"): Reject a stale term. Grant at most one vote per term,
-                // and reset the timer when granting it.
-                // TODO (stage "replication"): Reject a candidate whose log is less up-to-date than
-                // yours.
+                // Exercise (stage "elections"): Reject a stale term. Grant at most one vote per
+                // term, and reset the timer when granting it.
+                // Exercise (stage "replication"): Reject a candidate whose log is less up-to-date
+                // than yours.
             }
             "request_vote_reply" => {
-                // TODO (stage "elections"): Count each voter of this term once. With a majority,
-                // become leader and send heartbeats.
-                // TODO (stage "replication"): A new leader reinitializes nextIndex and matchIndex.
+                // Exercise (stage "elections"): Count each voter of this term once. With a
+                // majority, become leader and send heartbeats.
+                // Exercise (stage "replication"): A new leader reinitializes nextIndex and
+                // matchIndex.
             }
             "append_entries" => {
-                // TODO (stage "elections"): Reject a stale term. Otherwise follow the sender, and
-                // reset the timer.
-                // TODO (stage "replication"): Reject unless prevLogIndex and prevLogTerm match your
-                // log. Truncate at the first conflicting entry, append the new ones, and adopt the
-                // leader's commit index up to the last new entry.
+                // Exercise (stage "elections"): Reject a stale term. Otherwise follow the sender,
+                // and reset the timer.
+                // Exercise (stage "replication"): Reject unless prevLogIndex and prevLogTerm match
+                // your log. Truncate at the first conflicting entry, append the new ones, and adopt
+                // the leader's commit index up to the last new entry.
             }
             _ => {
-                // TODO (stage "replication"): Update nextIndex and matchIndex. Commit an entry of
-                // this term once a majority stores it.
-                // TODO (stage "everything"): Messages may be delayed or duplicated.
+                // Exercise (stage "replication"): Update nextIndex and matchIndex. Commit an entry
+                // of this term once a majority stores it.
+                // Exercise (stage "everything"): Messages may be delayed or duplicated.
             }
         }
     }
 
     fn on_proposal(&mut self, n: &mut Node, command: &str) {
-        // TODO (stage "replication"): Append the command, and send it. A single node commits it at
-        // once.
-        // TODO (stage "crashes"): Whenever the log changes, call n.store_log() with the first index
-        // that has changed.
+        // Exercise (stage "replication"): Append the command, and send it. A single node commits it
+        // at once.
+        // Exercise (stage "crashes"): Whenever the log changes, call n.store_log() with the first
+        // index that has changed.
     }
 }
 

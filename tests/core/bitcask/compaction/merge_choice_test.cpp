@@ -23,7 +23,7 @@ std::string chosen_of(const std::vector<u64>& percents, bitcask::MergeRules rule
   return marks;
 }
 
-TEST_CASE("the emptiest files are merged until all take twice the live data") {
+TEST_CASE("the emptiest files are merged until disk usage is twice the live data") {
   CHECK(chosen_of({40, 30, 45, 60}) == ".x..");
   CHECK(chosen_of({40, 30, 100, 100}) == "....");
   CHECK(chosen_of({0, 10, 100, 100}) == "xx..");
@@ -35,7 +35,7 @@ TEST_CASE("a busy node copies only when its slack is used up") {
   CHECK(chosen_of({0, 30, 30}, {.thorough = true, .slack = 1'000'000}) == "xxx");
 }
 
-TEST_CASE("at rest the hints count too, and a dead quarter is enough") {
+TEST_CASE("an idle node counts hint files too, and merges at 25% dead bytes") {
   const auto chosen = [](u64 hinted, u64 slack) {
     std::vector<bitcask::FileUse> files{
         {.number = 1, .bytes = 1'000'000, .live = 700'000, .records = 1, .hinted = hinted},
@@ -68,7 +68,7 @@ TEST_CASE("many small files are joined") {
   CHECK(chosen_of(std::vector<u64>(16, 100), rules) == std::string(16, 'x'));
 }
 
-TEST_CASE("a thorough merge takes what gives back an eighth and fits into the room") {
+TEST_CASE("a thorough merge picks files that reclaim an eighth and fit in the free space") {
   CHECK(chosen_of({80, 90, 70}, {.thorough = true}) == "x.x");
   CHECK(chosen_of({80, 90, 70}, {.thorough = true, .room = 750'000}) == "..x");
 }

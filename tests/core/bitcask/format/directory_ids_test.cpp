@@ -36,23 +36,23 @@ std::optional<DirectoryIds> through_file(const DirectoryIds& ids) {
   return decode_ids(bytes);
 }
 
-TEST_CASE("members, a restore and a promise survive in the first unit of a file with ids") {
+TEST_CASE("members, restore and lease promise survive in the first unit of an id file") {
   CHECK(through_file(extended_ids()) == extended_ids());
   DirectoryIds promised = agreed_ids({ClusterId{7}, NodeId{1}}, {NodeId{1}, NodeId{2}});
   promised.promise = milliseconds(1);
   CHECK(through_file(promised) == promised);
 }
 
-TEST_CASE("a file with ids does not count if its extension makes no sense") {
+TEST_CASE("an id file with an invalid extension is ignored") {
   DirectoryIds ids = extended_ids();
-  SECTION("founders out of order") { std::swap(ids.founders[0], ids.founders[1]); }
+  SECTION("initial members out of order") { std::swap(ids.founders[0], ids.founders[1]); }
   SECTION("a member twice") { ids.members[1] = ids.members[0]; }
-  SECTION("members without founders") { ids.founders.clear(); }
+  SECTION("members without initial members") { ids.founders.clear(); }
   SECTION("a negative promise") { ids.promise = Duration{-1}; }
   CHECK_FALSE(through_file(ids));
 }
 
-TEST_CASE("a start mends a file with ids, and no power cut meanwhile loses them") {
+TEST_CASE("startup repairs an id file, and a power cut during the repair loses no ids") {
   const u64 number = GENERATE(0U, 1U);
   const std::string_view harm = GENERATE("none", "older", "missing", "short", "flipped");
   CAPTURE(number, harm);

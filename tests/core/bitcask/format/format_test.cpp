@@ -238,7 +238,7 @@ TEST_CASE("a file of a newer format version is recognised as newer") {
   }
 }
 
-TEST_CASE("any bytes are judged without a crash") {
+TEST_CASE("any bytes are checked without a crash") {
   testing::check_property(
       "noise is judged",
       [](u64 seed) {
@@ -256,7 +256,7 @@ TEST_CASE("any bytes are judged without a crash") {
 }
 
 // Valid checksums around absurd numbers: only an attacker would write them.
-TEST_CASE("contradictory batches under valid checksums are judged without a crash") {
+TEST_CASE("contradictory batches under valid checksums are checked without a crash") {
   testing::check_property(
       "absurd batches are judged",
       [](u64 seed) {

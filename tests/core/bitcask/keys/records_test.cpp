@@ -50,7 +50,7 @@ TEST_CASE("a snapshot holds the keys that have changed since the one before, and
                                                            {"b", bitcask::HintEncoder::kErased}});
 }
 
-TEST_CASE("a computed value has no place before it is on disk") {
+TEST_CASE("a computed value has no location before it is on disk") {
   Records records{{}};
   records.track();
   records.put_computed(LogIndex{5}, 0, as_bytes("n"), as_bytes("6"));

@@ -59,7 +59,7 @@ class RecordingStore : public testing::StoreRig {
   }
 };
 
-TEST_CASE("zeros from any sector to the end of an idle log lose no entry in silence") {
+TEST_CASE("zeros from any sector to the end of an idle log lose no entry silently") {
   const int entries = GENERATE(1, 12, 13, 14, 20);  // around the end of the first segment
   RecordingStore original;
   const auto intact = original.write_and_idle(entries);

@@ -52,7 +52,7 @@ TEST_CASE("rig: the batches are where these tests expect them") {
 }
 
 // W7, W23: zeros in the middle of a log are not its end.
-TEST_CASE("a witnessed batch that reads as zero is rot, not the end of the log") {
+TEST_CASE("a zeroed batch before a sync marker is corruption, not the end of the log") {
   Files files = three_batches().disk.files();
   zero(files[kFirst], batch_at(2), kBlockBytes);
   const StoreRig rig = open(files);
@@ -60,7 +60,7 @@ TEST_CASE("a witnessed batch that reads as zero is rot, not the end of the log")
   CHECK_THAT(rig.store.reason(), Contains("witnessed-but-lost") && Contains("offset 16384"));
 }
 
-TEST_CASE("a witnessed batch whose payload reads as zero is rot") {
+TEST_CASE("a zeroed payload before a sync marker is corruption") {
   Files files = three_batches().disk.files();
   zero(files[kFirst], batch_at(1) + kUnitBytes, 6 * kUnitBytes);
   const StoreRig rig = open(files);
@@ -151,7 +151,7 @@ TEST_CASE("an entry that was committed here is never dropped as torn") {
 }
 
 // The sync marker written when idle closes the window in which zeroed data looks like a torn write.
-TEST_CASE("after a quiet time the last batch is witnessed") {
+TEST_CASE("after an idle period the last batch gets a sync marker") {
   StoreRig before = three_batches();
   CHECK(before.store.deadline() == before.now + Store::kWitnessAfter);
   before.now = before.store.deadline();
@@ -163,7 +163,7 @@ TEST_CASE("after a quiet time the last batch is witnessed") {
 }
 
 // W21: a missing file does not make the rest of the log look complete.
-TEST_CASE("a listed segment that is missing is rot") {
+TEST_CASE("a listed segment that is missing is corruption") {
   Files files = three_batches().disk.files();
   files.erase(kFirst);
   const StoreRig rig = open(files);
@@ -172,13 +172,13 @@ TEST_CASE("a listed segment that is missing is rot") {
              Contains("seg-0000000000000001.log") && Contains("listed-segment-missing"));
 }
 
-TEST_CASE("a segment that is shorter than its original size is rot") {
+TEST_CASE("a segment that is shorter than its original size is corruption") {
   Files files = three_batches().disk.files();
   files[kFirst].resize(files[kFirst].size() - kBlockBytes);
   CHECK_THAT(open(files).store.reason(), Contains("segment-has-another-size"));
 }
 
-TEST_CASE("one copy of a segment's header is enough, and losing both is rot") {
+TEST_CASE("one copy of a segment's header is enough, and losing both is corruption") {
   Files files = three_batches().disk.files();
   garble(files[kFirst], 0, 64);
   CHECK(open(files).store.state() == StoreState::ready);
@@ -212,7 +212,7 @@ TEST_CASE("a segment that no manifest lists must be empty") {
 }
 
 // W14: corruption of one slot in one metadata copy must not lose the vote.
-TEST_CASE("one metadata file may rot, whole or in part") {
+TEST_CASE("one metadata file may be corrupt, whole or in part") {
   for (const FileId file : {kMeta0, kMeta1}) {
     for (u64 slot = 0; slot < 3; ++slot) {
       Files files = three_batches().disk.files();
@@ -246,7 +246,7 @@ TEST_CASE("if both copies of the newest metadata are lost, the previous metadata
   CHECK_THAT(rig.store.reason(), Contains("the newest metadata may be lost in both files"));
 }
 
-TEST_CASE("a start mends a metadata file, so that the other one may be lost next") {
+TEST_CASE("startup repairs a metadata file, so that the other one may be lost next") {
   const u64 number = GENERATE(0U, 1U);
   const std::string_view harm = GENERATE("none", "missing", "short", "slot 0", "slot 1", "old");
   CAPTURE(number, harm);
@@ -376,7 +376,7 @@ TEST_CASE("a failing read is tried again, then stops the node, and never ends th
   CHECK(tried.store.disk_failed());
 }
 
-TEST_CASE("a metadata slot that cannot be read counts as a rotten one") {
+TEST_CASE("a metadata slot that cannot be read counts as a corrupt one") {
   StoreRig before = three_batches();
   before.store.set_hard_state(Term{4}, NodeId{3});
   before.settle();
@@ -409,7 +409,7 @@ TEST_CASE("a metadata slot that cannot be read counts as a rotten one") {
   CHECK_THAT(all.store.reason(), Contains("neither copy of the metadata can be read"));
 }
 
-TEST_CASE("a store without space says so, loses nothing, and goes on once there is space") {
+TEST_CASE("a store without space says so, loses nothing, and continues once there is space") {
   StoreRig rig = three_batches();
   const std::string filler(3000, 'f');
   bool refused = false;

@@ -25,7 +25,7 @@ struct Cycle {
   }
 };
 
-TEST_CASE("a warm cycle of append, flush and completion allocates nothing") {
+TEST_CASE("a steady-state cycle of append, flush and completion allocates nothing") {
   StoreOptions options = testing::rig_options();
   options.segment_bytes = 64ULL << 20;
   testing::StoreRig rig(testing::CrashDisk{}, options);

@@ -226,7 +226,7 @@ TEST_CASE("a log of many segments opens, and every entry is read back") {
   }
 }
 
-TEST_CASE("a store that is opened again and again does not fill its directory") {
+TEST_CASE("a store that is opened repeatedly does not fill its directory") {
   StoreRig rig = ready_rig();
   rig.append("one");
   rig.settle();

@@ -73,7 +73,7 @@ struct Audited {
   }
 };
 
-TEST_CASE("members confirm their states soon after a start, and write nothing for it") {
+TEST_CASE("members confirm their states soon after startup, and write nothing for it") {
   Audited at;
   const LogIndex last = at.cluster.node(at.leader).store().last_index();
   at.cluster.restart(at.follower);
@@ -97,7 +97,7 @@ TEST_CASE("a follower whose state differs is rebuilt") {
   CHECK(at.agreement(at.leader) == Agreement::all);
 }
 
-TEST_CASE("a follower whose state differs takes no part, also after a restart") {
+TEST_CASE("a follower whose state differs does not participate, also after a restart") {
   Audited at;
   at.diverge(at.follower);
   Host& host = at.cluster.host(at.follower);
@@ -147,7 +147,7 @@ TEST_CASE("a leader whose state no majority confirms sends no snapshot") {
   CHECK(at.cluster.ask(at.third, {"GET", "k"}) == bulk("right"));
 }
 
-TEST_CASE("a node whose state is in doubt sends no snapshot after a restart") {
+TEST_CASE("a node that suspects divergence sends no snapshot after a restart") {
   Audited at;
   at.add_keys(GENERATE(0U, 7U) + 1);
   at.dispute_while_third_is_behind();
@@ -159,7 +159,7 @@ TEST_CASE("a node whose state is in doubt sends no snapshot after a restart") {
   CHECK(events_of<node::SnapshotReceived>(at.cluster.host(at.third)) == 0);
 }
 
-TEST_CASE("a stored doubt ends when a majority agrees on all keys") {
+TEST_CASE("a persisted suspicion of divergence clears when a majority agrees on all keys") {
   Audited at;
   at.add_keys(7);
   at.cluster.host(at.third).cut_off = true;
@@ -178,7 +178,7 @@ TEST_CASE("a stored doubt ends when a majority agrees on all keys") {
   CHECK(!at.cluster.node(at.follower).comparison().is_in_doubt());
 }
 
-TEST_CASE("a dispute stands while the store grows, and while members miss rounds") {
+TEST_CASE("a suspected divergence persists while the store grows, and while members miss rounds") {
   Audited at;
   at.diverge(at.leader);
   at.cluster.run(kRound);
@@ -191,7 +191,7 @@ TEST_CASE("a dispute stands while the store grows, and while members miss rounds
   CHECK(at.cluster.node(at.leader).comparison().is_in_doubt());
 }
 
-TEST_CASE("a former leader that has differed is compared on those keys when it returns") {
+TEST_CASE("a diverged former leader is audited on the affected keys when it returns") {
   Audited at;
   at.diverge(at.leader);
   at.cluster.run(kRound);
@@ -205,7 +205,7 @@ TEST_CASE("a former leader that has differed is compared on those keys when it r
   CHECK(at.cluster.ask(at.leader, {"GET", "k"}) == bulk("right"));
 }
 
-TEST_CASE("a difference that a reply has shown stands after an election") {
+TEST_CASE("a divergence revealed by a reply persists after an election") {
   Audited at;
   at.add_keys(31);
   at.diverge(at.leader);
@@ -276,7 +276,7 @@ TEST_CASE("chosen keys do not enlarge the slice of a routine comparison") {
   }
 }
 
-TEST_CASE("replies that differed before minor 5 are no difference of states") {
+TEST_CASE("replies that differed before protocol version 5 are not state divergence") {
   BenchCluster cluster{3, 64ULL << 10, [](Host& host) { host.options.version = 4; }};
   REQUIRE(cluster.ask(cluster.elect(), {"SET", "k", "v"}) == "+OK");
   cluster.run(milliseconds(200));
@@ -295,7 +295,7 @@ TEST_CASE("replies that differed before minor 5 are no difference of states") {
   CHECK(events_of<node::StatesCompared>(cluster.host(2)) == 0);
 }
 
-TEST_CASE("a dispute about replies alone ends with the next election") {
+TEST_CASE("a suspected divergence in replies alone ends with the next election") {
   Audited at;
   for (const u32 id : {at.leader, at.follower}) {
     // NOLINTNEXTLINE(cppcoreguidelines-pro-type-const-cast): as if it had given other replies.
@@ -392,7 +392,7 @@ TEST_CASE("an older copy without its ids catches up once admitted") {
   CHECK(at.cluster.ask(at.follower, {"GET", "k"}) == bulk("newer"));
 }
 
-TEST_CASE("a late word of a former leader does not make a directory an older copy") {
+TEST_CASE("a late message from a former leader does not mark a directory as stale") {
   Audited at;
   const raft::Raft& raft = *at.cluster.node(at.follower).raft();
   const Term former = raft.hard_state().current_term;

@@ -11,7 +11,7 @@ TEST_CASE("a disk without unfinished work is never overdue") {
   CHECK_FALSE(watch.has_waited(Instant{100}, Duration{10}));
 }
 
-TEST_CASE("the time is measured from the first look at unfinished work until there is none") {
+TEST_CASE("stall time runs from when pending I/O is first seen until none is left") {
   DiskWatch watch;
   watch.look(Instant{5}, true, 0);
   watch.look(Instant{9}, true, 0);
@@ -23,7 +23,7 @@ TEST_CASE("the time is measured from the first look at unfinished work until the
   CHECK_FALSE(watch.has_waited(Instant{108}, Duration{10}));
 }
 
-TEST_CASE("the time starts again whenever the disk finishes something") {
+TEST_CASE("the stall timer restarts whenever an operation completes") {
   DiskWatch watch;
   watch.look(Instant{5}, true, 0);
   watch.look(Instant{12}, true, 1);

@@ -39,7 +39,7 @@ bool refuses_at_once(BenchCluster& cluster, u32 node) {
   return cluster.reply(request) == "-" + std::string{machine::kDiskFullText};
 }
 
-TEST_CASE("on full disks, expiry and FLUSHALL make room for writes") {
+TEST_CASE("on full disks, expiry and FLUSHALL make space for writes") {
   BenchCluster cluster = on_small_disks(GENERATE(1U, 3U));
   const u32 keys = fill_up(cluster);
   CHECK(cluster.ask(1, {"SNOWFLK.EXEC", "2", "INCR", "n"}).starts_with("-MISCONF"));
@@ -54,7 +54,7 @@ TEST_CASE("on full disks, expiry and FLUSHALL make room for writes") {
   CHECK(fill_up(cluster) > keys * 3 / 4);
 }
 
-TEST_CASE("on full disks reads go on, and deletions make room for writes") {
+TEST_CASE("on full disks reads continue, and deletions make space for writes") {
   const u32 nodes = GENERATE(1U, 3U);
   const u64 segment_bytes = GENERATE(1ULL << 20, 64ULL << 20);  // The second exceeds the disk.
   CAPTURE(nodes, segment_bytes);
@@ -85,7 +85,7 @@ TEST_CASE("on full disks reads go on, and deletions make room for writes") {
   CHECK(cluster.ask(nodes, {"GET", "7"}) == bulk(filler()));
 }
 
-TEST_CASE("deletions leave room for the snapshot that frees their own log") {
+TEST_CASE("deletions leave space for the snapshot that frees their own log") {
   const u32 at_once = GENERATE(1U, 20U, 100U);
   CAPTURE(at_once);
   BenchCluster cluster = on_small_disks(1);
@@ -102,7 +102,7 @@ TEST_CASE("deletions leave room for the snapshot that frees their own log") {
   CHECK(cluster.ask(1, {"DEL", "1"}) == ":1");
 }
 
-TEST_CASE("a full node leaves room for the table of watches") {
+TEST_CASE("a full node leaves space for the table of watches") {
   BenchCluster cluster = on_small_disks(1, bitcask::kSegmentBytesMin);
   cluster.ask(cluster.elect(), {"SNOWFLK.WATCH", "k"});
   for (u32 key = 0; key < cluster.node(1).options().bounds.changed_keys_max; ++key) {
@@ -152,7 +152,7 @@ TEST_CASE("a leader holds no more uncommitted entries than a full follower can t
   CHECK(cluster.ask(leader, {"DBSIZE"}) == ":60");
 }
 
-TEST_CASE("a leader with a full disk gives way to a majority with room") {
+TEST_CASE("a leader with a full disk steps down if a majority has free space") {
   BenchCluster cluster = on_small_disks(3);
   const u32 first = cluster.elect();
   for (u32 node = 1; node <= 3; ++node) {
@@ -169,7 +169,7 @@ TEST_CASE("a leader with a full disk gives way to a majority with room") {
   CHECK(cluster.ask(first, {"DBSIZE"}) == ":400");
 }
 
-TEST_CASE("a leader with room refuses writes when the majority has none") {
+TEST_CASE("a leader with space refuses writes when the majority has none") {
   BenchCluster cluster = on_small_disks(3);
   const u32 leader = cluster.elect();
   cluster.host(leader).disk.set_capacity(UINT64_MAX);
@@ -221,7 +221,7 @@ struct OneSmallDisk {
   }
 };
 
-TEST_CASE_METHOD(OneSmallDisk, "a leader keeps nothing for a follower that has no room") {
+TEST_CASE_METHOD(OneSmallDisk, "a leader keeps nothing for a follower that has no space") {
   write(600, 150);
   cluster.run(seconds(1));
   CHECK(events_of<node::MemberLacksRoom>(cluster.host(leader)) > 0);
@@ -238,7 +238,7 @@ TEST_CASE_METHOD(OneSmallDisk, "a leader keeps nothing for a follower that has n
   CHECK(cluster.ask(small, {"DBSIZE"}) == ":150");
 }
 
-TEST_CASE_METHOD(OneSmallDisk, "a leader gives up an install before its own disk is full") {
+TEST_CASE_METHOD(OneSmallDisk, "a leader gives up a snapshot install before its own disk is full") {
   cluster.host(small).disk.set_capacity(UINT64_MAX);
   cluster.host(small).cut_off = true;
   cluster.run(seconds(1));
@@ -256,7 +256,7 @@ TEST_CASE_METHOD(OneSmallDisk, "a leader gives up an install before its own disk
   CHECK(events_of<node::RoomChanged>(cluster.host(leader)) == changes);
 }
 
-TEST_CASE("an install goes on while the log holds many entries that wait for it") {
+TEST_CASE("a snapshot install continues while the log holds many entries that wait for it") {
   BenchCluster cluster{3, 64ULL << 10, [](Host&) {}};
   const u32 leader = cluster.elect();
   const u32 behind = 1 + leader % 3;
@@ -378,7 +378,7 @@ TEST_CASE_METHOD(OneSmallDisk, "a node that crashes while it drops its data has 
   }
 }
 
-TEST_CASE_METHOD(OneSmallDisk, "a damaged node is no part of a majority with room") {
+TEST_CASE_METHOD(OneSmallDisk, "a damaged node is no part of a majority with space") {
   auto& files = cluster.host(third).disk.contents();
   std::erase_if(files,
                 [](const auto& one) { return one.first.kind == bitcask::FileKind::manifest; });

@@ -53,7 +53,7 @@ struct Growing {
   u32 follower = 0;
 };
 
-TEST_CASE("a newcomer waits until it is added, serves as a learner, and becomes a voter") {
+TEST_CASE("a joining node waits until it is added, serves as a learner, and becomes a voter") {
   Growing at;
   CHECK(at.cluster.node(4).phase() == node::Phase::waiting);
   REQUIRE(at.add(4) == "+OK");
@@ -67,7 +67,7 @@ TEST_CASE("a newcomer waits until it is added, serves as a learner, and becomes 
   CHECK(at.cluster.node(5).phase() == node::Phase::waiting);
 }
 
-TEST_CASE("a wrong change is refused with its reason, and a repeated one does no harm") {
+TEST_CASE("an invalid change is refused with its reason, and a repeated one does no harm") {
   Growing at;
   REQUIRE(at.add(5) == "+OK");
   const raft::Configuration members = at.cluster.node(at.leader).members();
@@ -82,7 +82,7 @@ TEST_CASE("a wrong change is refused with its reason, and a repeated one does no
   CHECK(at.cluster.node(at.leader).members() == members);
 }
 
-TEST_CASE("a start finds the configuration in the log, committed or not") {
+TEST_CASE("startup finds the configuration in the log, committed or not") {
   Growing at;
   REQUIRE(at.add(4) == "+OK");
   at.boot_alone(at.follower);
@@ -95,7 +95,7 @@ TEST_CASE("a start finds the configuration in the log, committed or not") {
   CHECK_FALSE(at.cluster.node(at.leader).members().has(NodeId{4}));
 }
 
-TEST_CASE("a snapshot carries the configuration, to a newcomer and through a start") {
+TEST_CASE("a snapshot carries the configuration, to a joining node and across a restart") {
   Growing at;
   at.cluster.host(4).cut_off = true;
   REQUIRE(at.add(4) == "+OK");
@@ -110,7 +110,7 @@ TEST_CASE("a snapshot carries the configuration, to a newcomer and through a sta
   CHECK(at.cluster.node(at.leader).members() == members);
 }
 
-TEST_CASE("a newcomer is not removed by the configurations from before it came") {
+TEST_CASE("a joining node is not removed by the configurations from before it came") {
   Growing at;
   REQUIRE(at.add(4) == "+OK");
   REQUIRE(at.add(5) == "+OK");
@@ -118,7 +118,7 @@ TEST_CASE("a newcomer is not removed by the configurations from before it came")
   CHECK(events_of<node::Removed>(at.cluster.host(5)) == 0);
 }
 
-TEST_CASE("a node that has replaced a lost disk does not stand with the founders alone") {
+TEST_CASE("a node that has replaced a lost disk does not campaign with the initial members alone") {
   BenchCluster cluster(3, 64ULL << 10, [](Host& host) {
     host.options.voters.resize(1);
     host.options.joins = host.options.self > NodeId{1};
@@ -146,7 +146,7 @@ TEST_CASE("a node that has replaced a lost disk does not stand with the founders
   }));
 }
 
-TEST_CASE("a removed node learns that, and tells its clients, also after a start") {
+TEST_CASE("a removed node learns that, and tells its clients, also after startup") {
   Growing at;
   const u32 removed = GENERATE(false, true) ? at.leader : at.follower;
   REQUIRE(at.change({"remove", std::to_string(removed)}) == "+OK");
@@ -159,7 +159,7 @@ TEST_CASE("a removed node learns that, and tells its clients, also after a start
   CHECK(at.cluster.ask(removed % 3 + 1, {"INCR", "n"}) == ":1");
 }
 
-TEST_CASE("a voter keeps its promise through a start") {
+TEST_CASE("a voter keeps its lease promise across a restart") {
   Growing at{true};
   at.cluster.run(milliseconds(200));
   at.cluster.host(at.leader).cut_off = true;

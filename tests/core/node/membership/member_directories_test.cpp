@@ -71,7 +71,7 @@ Members three() {
 
 }  // namespace
 
-TEST_CASE("a node that has missed a replacement takes the word of a known member only") {
+TEST_CASE("a node that has missed a replacement trusts only a known member") {
   Members members = three();
   members.talk();
   members.lose_disk(2);
@@ -142,7 +142,7 @@ TEST_CASE("a member that comes back with another directory is refused, and does 
   CHECK(!members.members.at(1).refuses(NodeId{3}));
 }
 
-TEST_CASE("a member that has begun tells the others, also when one is gone") {
+TEST_CASE("a bootstrapped member notifies the others, even if one is down") {
   Members members = three();
   members.talk();
   // Member 3's latest ID record was corrupted, so it has forgotten that bootstrap completed.
@@ -219,7 +219,7 @@ TEST_CASE("a single member needs nobody") {
   CHECK(directories.begun());
 }
 
-TEST_CASE("ids survive in their file, and damaged ones are passed over") {
+TEST_CASE("ids survive in their file, and damaged ones are skipped") {
   bitcask::DirectoryIds ids{.generation = 3,
                             .identity = {.cluster = ClusterId{7}, .node = NodeId{2}},
                             .begun = true,

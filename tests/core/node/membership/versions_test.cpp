@@ -11,7 +11,7 @@ Versions three_versions() { return {{NodeId{1}, NodeId{2}, NodeId{3}}, NodeId{1}
 
 }  // namespace
 
-TEST_CASE("the newest version that all members have been heard in can be used") {
+TEST_CASE("the newest protocol version that all members have advertised can be used") {
   Versions versions = three_versions();
   CHECK(versions.common() == 0);
   versions.heard(NodeId{2}, 4);
@@ -45,7 +45,7 @@ TEST_CASE("a version is needed as soon as the log names it, and used when that i
   CHECK_FALSE(versions.refuses(NodeId{2}));
 }
 
-TEST_CASE("a cluster of minors 4 and 5 takes snapshots") {
+TEST_CASE("a cluster of protocol versions 4 and 5 takes snapshots") {
   test::BenchCluster cluster(3, 64ULL << 10, [](test::Host& host) {
     host.options.version = host.options.self == NodeId{3} ? 4 : 5;
   });
@@ -60,7 +60,7 @@ TEST_CASE("a cluster of minors 4 and 5 takes snapshots") {
   }
 }
 
-TEST_CASE("a wrong member cannot be given up") {
+TEST_CASE("an upgrade cannot abandon an ineligible member") {
   test::BenchCluster cluster(3);
   const u32 leader = cluster.elect();
   CHECK(cluster.ask(leader, {"RAFT.GIVEUP", "2"}) == "-ERR the cluster uses its newest version");

@@ -66,7 +66,8 @@ TEST_CASE("an append is sent once, when its entry has been read") {
   CHECK(waits.rig.requests.reads().empty());
 }
 
-TEST_CASE("an entry that reads wrong is read again, and counts as rot only if it stays wrong") {
+TEST_CASE(
+    "an entry that reads wrong is read again, and counts as corruption only if it stays wrong") {
   Waits waits;
   for (u32 attempt = 1; attempt < bitcask::kReadAttemptsMax; ++attempt) {
     CHECK(waits.answer(true) == bitcask::ReadStatus::taken);
@@ -76,18 +77,18 @@ TEST_CASE("an entry that reads wrong is read again, and counts as rot only if it
     CHECK(waits.answer(false) == bitcask::ReadStatus::taken);
     CHECK(waits.sent == std::vector{std::string(2000, 'x')});
   }
-  SECTION("every read is wrong: it is rot, and its place is known") {
+  SECTION("every read is wrong: it is corruption, and its place is known") {
     CHECK(waits.answer(true) == bitcask::ReadStatus::rot);
     CHECK(waits.sent.empty());
     CHECK(waits.sends.rotten() == waits.rig.store.payload_location(LogIndex{1}));
   }
-  SECTION("the last read fails: it is an error, not rot") {
+  SECTION("the last read fails: it is an error, not corruption") {
     CHECK(waits.refuse() == bitcask::ReadStatus::failed);
     CHECK(waits.sent.empty());
   }
 }
 
-TEST_CASE("one wrong read after failed ones does not prove rot") {
+TEST_CASE("one wrong read after failed ones does not prove corruption") {
   Waits waits;
   for (u32 attempt = 1; attempt < bitcask::kReadAttemptsMax; ++attempt) {
     CHECK(waits.refuse() == bitcask::ReadStatus::taken);

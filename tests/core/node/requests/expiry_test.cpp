@@ -24,7 +24,7 @@ struct Three : BenchCluster {
   }
 };
 
-TEST_CASE("keys expire without writes, and without deadlines nothing is written") {
+TEST_CASE("keys expire without writes, and without expiry times nothing is written") {
   Three cluster;
   cluster.ask(cluster.follower, {"SET", "k", "1", "PX", "3000"});
   const LogIndex set = cluster.node(cluster.leader).applied_index();
@@ -42,7 +42,7 @@ TEST_CASE("keys expire without writes, and without deadlines nothing is written"
   }
 }
 
-TEST_CASE("only the wall clocks of a majority move the time, and it never stops") {
+TEST_CASE("log time follows only a majority of wall clocks, and never stops") {
   Three cluster;
   cluster.ask(cluster.leader, {"SET", "k", "1", "EX", "100"});
   cluster.host(cluster.leader).wall_offset_ms = kYearsMs;
@@ -60,7 +60,7 @@ TEST_CASE("only the wall clocks of a majority move the time, and it never stops"
   CHECK(cluster.left("k") == 97'000);
 }
 
-TEST_CASE("clocks that are wrong one after the other are no majority") {
+TEST_CASE("clocks that are wrong one after the other are not a majority") {
   Three cluster;
   const u32 third = cluster.follower % 3 + 1;
   cluster.ask(cluster.leader, {"SET", "k", "1", "EX", "100"});
@@ -77,7 +77,7 @@ TEST_CASE("clocks that are wrong one after the other are no majority") {
   CHECK(cluster.left("k") == 94'000);
 }
 
-TEST_CASE("after a long stop, a leader gives no deadline before it has heard the clocks") {
+TEST_CASE("after long downtime, a leader sets no expiry before peers report their clocks") {
   Three cluster;
   cluster.ask(cluster.leader, {"SET", "old", "1", "EX", "100"});
   for (const u32 id : {1U, 2U, 3U}) {
@@ -99,7 +99,7 @@ TEST_CASE("after a long stop, a leader gives no deadline before it has heard the
   CHECK(cluster.left("k") > 98'000);
 }
 
-TEST_CASE("with a voter down, a span waits for a small lag, and is refused at a large one") {
+TEST_CASE("with a voter down, a TTL waits if log time lags slightly, and fails if it lags far") {
   Three cluster;
   cluster.host(cluster.follower % 3 + 1).cut_off = true;
   const auto reply_within = [&](i64 lead_ms, i64 ms, std::vector<std::string_view> words) {
@@ -127,7 +127,7 @@ TEST_CASE("with a voter down, a span waits for a small lag, and is refused at a 
   CHECK(reply_within(-5000, 1, lock) == "+OK");
 }
 
-TEST_CASE("while the time of the log is ahead, a restart gives a key at most a second more") {
+TEST_CASE("while log time is ahead, a restart gives a key at most a second more") {
   BenchCluster cluster{1};
   cluster.host(1).wall_offset_ms = kYearsMs;
   cluster.ask(cluster.elect(), {"SET", "k", "1", "PX", "9000"});
@@ -150,7 +150,8 @@ TEST_CASE("a transaction that only reads appends no entry") {
   CHECK(cluster.ask(cluster.follower, {"SNOWFLK.EXEC_RO", "2", "PTTL", "k"}) == "*1:8000");
 }
 
-TEST_CASE("from the entry of minor 6 on, WATCH tells apart the keys that have changed last") {
+TEST_CASE(
+    "from the entry of protocol version 6 on, WATCH tells apart the keys that have changed last") {
   BenchCluster cluster{3, 64 << 10, [](Host& host) {
                          host.options.bounds.changed_keys_max = 3;
                          if (host.options.self.value == 3) host.options.version = 5;
@@ -190,7 +191,7 @@ TEST_CASE("from the entry of minor 6 on, WATCH tells apart the keys that have ch
   CHECK(!holds_after(watch(), {"k", "a", "b", "c"}));
 }
 
-TEST_CASE("deadlines, flushes and watched keys survive snapshots, merges and installs") {
+TEST_CASE("expiry times, flushes and watched keys survive snapshots, merges and installs") {
   const bool installs = GENERATE(false, true);
   Three cluster;
   const auto ask = [&](std::vector<std::string_view> words) {
@@ -224,7 +225,7 @@ TEST_CASE("deadlines, flushes and watched keys survive snapshots, merges and ins
   CHECK(events_of<node::Refusing>(cluster.host(cluster.follower)) == 0);
 }
 
-TEST_CASE("while a member has minor 4, KEEPTTL works and deadlines are refused") {
+TEST_CASE("while a member has protocol version 4, KEEPTTL works and expiry times are refused") {
   const u32 older = GENERATE(1U, 2U, 3U);
   BenchCluster cluster{3, 64 << 10, [&](Host& host) {
                          host.options.version = host.options.self.value == older ? 4 : 5;

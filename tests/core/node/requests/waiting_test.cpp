@@ -132,7 +132,7 @@ TEST_CASE("a refused command stays while any later one of its client is unanswer
   CHECK(again == std::vector{last, first, middle});
 }
 
-TEST_CASE("a command is not sent again if a later one of its client may have been carried out") {
+TEST_CASE("a command is not sent again if a later one of its client may have been executed") {
   Forwards forwards;
   const ForwardId refused = forwards.add(NodeId{2}, 1, client(10), {}, Instant{100});
   const ForwardId open = forwards.add(NodeId{2}, 1, client(10), {}, Instant{100});
@@ -280,7 +280,7 @@ TEST_CASE("a round that is lost or not confirmed is asked for again") {
   CHECK(reads.first_ready(LogIndex{9}) != nullptr);
 }
 
-TEST_CASE("a late answer to the first question of a round still serves its reads") {
+TEST_CASE("a late reply to a read round's first request still serves its reads") {
   Reads reads;
   reads.add(client(1), {}, Instant{100});
   reads.round_asked(raft::ReadId{1}, Instant{10});

@@ -56,7 +56,7 @@ class Writes {
   std::map<std::string, std::string> expected_;
 };
 
-TEST_CASE("a single node gives back the space of what was overwritten") {
+TEST_CASE("a single node reclaims the space of what was overwritten") {
   BenchCluster cluster{1, kSmallSegment};
   cluster.elect();
   Writes writes{cluster};
@@ -74,7 +74,7 @@ TEST_CASE("a single node gives back the space of what was overwritten") {
   CHECK(cluster.host(1).disk.used() < 3 * 40 * 4000 + 4 * kSmallSegment);
 }
 
-TEST_CASE("a node gives back the space of deleted values without further writes") {
+TEST_CASE("a node reclaims the space of deleted values without further writes") {
   BenchCluster cluster{1, kSmallSegment};
   cluster.elect();
   for (const char* key : {"a", "b", "c", "d"}) {
@@ -88,7 +88,7 @@ TEST_CASE("a node gives back the space of deleted values without further writes"
   CHECK(cluster.host(1).disk.used() < before - 2'500'000);
 }
 
-TEST_CASE("what was deleted stays deleted after a start from a snapshot") {
+TEST_CASE("what was deleted stays deleted after startup from a snapshot") {
   BenchCluster cluster{1, kSmallSegment};
   cluster.elect();
   Writes writes{cluster};
@@ -104,7 +104,7 @@ TEST_CASE("what was deleted stays deleted after a start from a snapshot") {
   writes.check(1);
 }
 
-TEST_CASE("a node that is told to merge gives back what was overwritten") {
+TEST_CASE("a node that is told to merge reclaims overwritten data") {
   BenchCluster cluster{1, kSmallSegment};
   cluster.elect();
   Writes writes{cluster};
@@ -125,7 +125,7 @@ TEST_CASE("a node that is told to merge gives back what was overwritten") {
   writes.check(1);
 }
 
-TEST_CASE("a follower that lacks what the log has lost gets a snapshot") {
+TEST_CASE("a follower that lacks compacted entries gets a snapshot") {
   BenchCluster cluster{3, kSmallSegment};
   const u32 leader = cluster.elect();
   const u32 away = leader % 3 + 1;
@@ -202,7 +202,7 @@ struct HalfInstalled {
   u64 sent() { return cluster.host(leader).sent["install_snapshot"]; }
 };
 
-TEST_CASE_METHOD(HalfInstalled, "an install goes on after a restart on either side") {
+TEST_CASE_METHOD(HalfInstalled, "a snapshot install continues after a restart on either side") {
   if (GENERATE(false, true)) elect(leader);
   // The leader's snapshot is a newer one by then.
   for (int i = 0; i < 3; ++i) writes.erase(leader, "cold" + std::to_string(i));
@@ -219,14 +219,15 @@ TEST_CASE_METHOD(HalfInstalled, "half of an earlier snapshot revives no deleted 
   finish();
 }
 
-TEST_CASE_METHOD(HalfInstalled, "an install begins anew if a file of its checkpoint is lost") {
+TEST_CASE_METHOD(HalfInstalled, "a snapshot install restarts if a file of its checkpoint is lost") {
   auto& files = cluster.host(away).disk.contents();
   files.erase(files.lower_bound({bitcask::FileKind::merged, 0}));
   finish();
   CHECK(events_of<node::Refusing>(cluster.host(away)) == 0);
 }
 
-TEST_CASE_METHOD(HalfInstalled, "what was written during an install needs no second snapshot") {
+TEST_CASE_METHOD(HalfInstalled,
+                 "what was written during a snapshot install needs no second snapshot") {
   stall();
   for (int i = 0; i < 120; ++i) overwrite(i);
   REQUIRE(cluster.node(leader).store().sealed_segments() > 16);
@@ -237,7 +238,7 @@ TEST_CASE_METHOD(HalfInstalled, "what was written during an install needs no sec
   CHECK(cluster.node(leader).store().sealed_segments() == 1);
 }
 
-TEST_CASE_METHOD(HalfInstalled, "an install that is slower than the clients is given up") {
+TEST_CASE_METHOD(HalfInstalled, "a snapshot install that is slower than the clients is given up") {
   stall();
   const u64 before = cluster.host(leader).disk.used();
   u64 most = 0;
@@ -260,7 +261,8 @@ TEST_CASE_METHOD(HalfInstalled, "an install that is slower than the clients is g
   CHECK(!cluster.node(leader).laggards().of({away}).lacks_since);
 }
 
-TEST_CASE_METHOD(HalfInstalled, "a leader keeps no file for an install that came after it began") {
+TEST_CASE_METHOD(HalfInstalled,
+                 "a leader keeps no file for a snapshot install that came after it began") {
   stall();
   const auto hints = [&] {
     return std::ranges::count_if(cluster.host(leader).disk.files(), [](const auto& found) {
@@ -290,7 +292,7 @@ TEST_CASE_METHOD(HalfInstalled, "a leader keeps nothing for a follower that is s
   CHECK(cluster.node(leader).store().sealed_segments() == 1);
 }
 
-TEST_CASE_METHOD(HalfInstalled, "a checkpoint that names impossible things does no harm") {
+TEST_CASE_METHOD(HalfInstalled, "a checkpoint with invalid contents does no harm") {
   const std::size_t word = GENERATE(0U, 1U, 2U, 3U, 4U, 6U, 7U);
   CAPTURE(word);
   u32 changed = 0;

@@ -84,7 +84,7 @@ TEST_CASE("a node keeps one copy of each hint, and no other") {
   CHECK(each_hint_equals_its_copy(host));
 }
 
-TEST_CASE("a start mends the copy of a hint, and says so") {
+TEST_CASE("startup repairs the copy of a hint, and says so") {
   BenchCluster cluster = with_copied_hints(1);
   Host& host = cluster.host(1);
   for (const std::string_view harm : {"none", "removed", "flipped", "blank end", "short"}) {

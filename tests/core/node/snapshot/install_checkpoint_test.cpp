@@ -38,7 +38,7 @@ u64 resumed_part(testing::StoreRig& rig) {
   return found ? found->next_part : 0;
 }
 
-TEST_CASE("a checkpoint that a kill left in the cache is durable before the one before it goes") {
+TEST_CASE("a checkpoint left unsynced by a kill is synced before its predecessor is deleted") {
   testing::StoreRig rig;
   rig.settle();
   write_checkpoint(rig, 4, true);

@@ -76,7 +76,7 @@ class SmallRecords {
   Prng random_{1, 0, 0};
 };
 
-TEST_CASE("a directory at rest keeps its bound with records of every size") {
+TEST_CASE("an idle directory keeps its bound with records of every size") {
   const auto [count, key_bytes, value_bytes] = GENERATE(
       table<u32, u32, u32>({{12'000, 8, 0}, {10'000, 10, 6}, {4'000, 12, 100}, {2'000, 200, 0}}));
   CAPTURE(key_bytes, value_bytes);

@@ -154,7 +154,8 @@ TEST_CASE("a replica that has started from a snapshot meets the bound where the 
   }
 }
 
-TEST_CASE("a state above 8 MiB is refused before minor 5, and sent in parts from then on") {
+TEST_CASE(
+    "a state above 8 MiB is refused before protocol version 5, and sent in parts from then on") {
   Shops shops{3, 4};
   shops.leave_behind(9, 1'000'000);
   shops.restart_as<shop_first::Shop>(shops.other, 4);
@@ -197,7 +198,7 @@ TEST_CASE("a large state is in one hint, however many snapshots were taken") {
   CHECK(bytes < 450'000);
 }
 
-TEST_CASE("pieces of two states never make one") {
+TEST_CASE("chunks of two different states are never combined") {
   Shops shops{3, 5};
   shops.cluster.host(shops.other).cut_off = true;
   const auto send = [&](u64 number, u64 hash) {
@@ -222,7 +223,7 @@ TEST_CASE("pieces of two states never make one") {
   CHECK(send(1, 2) == 1);
 }
 
-TEST_CASE("a start finds swapped fields by name, and refuses others without harm") {
+TEST_CASE("startup matches reordered fields by name, and safely rejects other changes") {
   Shops shops{1, 5};
   shops.stock(2, 500);
   shops.take_snapshot(1);
@@ -235,7 +236,7 @@ TEST_CASE("a start finds swapped fields by name, and refuses others without harm
   CHECK(shops.ask(1, "tally") == ":2");
 }
 
-TEST_CASE("a snapshot of minor 4 is read by position, and the upgrade replaces it") {
+TEST_CASE("a snapshot of protocol version 4 is read by position, and the upgrade replaces it") {
   Shops shops{1, 4};
   shops.stock(2, 500);
   shops.take_snapshot(1);
@@ -254,7 +255,7 @@ TEST_CASE("a snapshot of minor 4 is read by position, and the upgrade replaces i
   CHECK(shops.ask(1, "tally") == ":2");
 }
 
-TEST_CASE("an install of other fields is refused, and the follower keeps its data") {
+TEST_CASE("a snapshot install of other fields is refused, and the follower keeps its data") {
   Shops shops{3, 5};
   shops.leave_behind(8, 200'000);
   shops.restart_as<shop_narrowed::Shop>(shops.other);

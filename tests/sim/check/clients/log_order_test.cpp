@@ -110,7 +110,7 @@ TEST_CASE("a finding escapes the bytes of a command") {
   CHECK(run.sentence().contains(R"((INCR "\xff"))"));
 }
 
-TEST_CASE("a command that was executed twice, or despite a refusal, is found") {
+TEST_CASE("a command that was executed twice, or despite a refusal, is detected") {
   Run twice;
   twice.done(1, "INCR n", ":1");
   twice.applies("INCR n");
@@ -128,7 +128,7 @@ TEST_CASE("a command that was executed twice, or despite a refusal, is found") {
   CHECK(unknown.sentence().empty());
 }
 
-TEST_CASE("a reply that differs from that of its entry is found") {
+TEST_CASE("a reply that differs from that of its entry is detected") {
   Run run;
   run.done(1, "INCR n", ":1");
   run.done(1, "INCR n", ":3");
@@ -147,7 +147,7 @@ TEST_CASE("equal commands may share their entries in any order that explains all
   CHECK(run.sentence().empty());
 }
 
-TEST_CASE("a stale read is found, and a read during a write may see either state") {
+TEST_CASE("a stale read is detected, and a read during a write may see either state") {
   Run run;
   run.done(1, "SET x 1", "OK");
   const OperationId write = run.h.invoke(1, "SET x 2");
@@ -164,7 +164,7 @@ TEST_CASE("a stale read is found, and a read during a write may see either state
         "entry 2, which others had seen before, and entry 2, the last one applied by then");
 }
 
-TEST_CASE("two reads that see states in the wrong order are found") {
+TEST_CASE("two reads that see states in the wrong order are detected") {
   Run run;
   const OperationId write = run.h.invoke(1, "SET x 1");
   run.applies("SET x 1");
@@ -174,7 +174,7 @@ TEST_CASE("two reads that see states in the wrong order are found") {
   CHECK_FALSE(run.sentence().empty());
 }
 
-TEST_CASE("a read of a value that is not applied anywhere yet is found") {
+TEST_CASE("a read of a value that is not applied anywhere yet is detected") {
   Run run;
   const OperationId write = run.h.invoke(1, "SET x 1");
   run.h.done(2, "GET x", "1");
@@ -183,7 +183,7 @@ TEST_CASE("a read of a value that is not applied anywhere yet is found") {
   CHECK_FALSE(run.sentence().empty());
 }
 
-TEST_CASE("entries that no client asked for are found, unless the script started with them") {
+TEST_CASE("entries that no client asked for are detected, unless the script started with them") {
   Run run;
   run.applies("SET x 1");
   run.applies("SET x 2");
@@ -195,7 +195,7 @@ TEST_CASE("entries that no client asked for are found, unless the script started
         "client");
 }
 
-TEST_CASE("a violation names the few operations that fit no order, and which judge found them") {
+TEST_CASE("a violation lists a few non-linearizable operations and the checker that found them") {
   Run run;
   for (int i = 0; i < 9; ++i) run.done(1, "SET y " + std::to_string(i), "OK");
   run.done(1, "SET x 1", "OK");
@@ -228,7 +228,7 @@ TEST_CASE("a lost write is reported before its consequences") {
                         "process 1: SET x 1 -> OK") != std::string::npos);
 }
 
-TEST_CASE("if the judges disagree, both verdicts are reported") {
+TEST_CASE("if the checkers disagree, both verdicts are reported") {
   Run twice;  // no client can notice
   twice.done(1, "SET x 1", "OK");
   twice.applies("SET x 1");

@@ -48,7 +48,7 @@ CheckedRun two_of_three_refuse() {
 
 }  // namespace
 
-TEST_CASE("rot excuses a node that refuses, and enough such nodes excuse a cluster that is stuck") {
+TEST_CASE("corruption exempts a node that refuses to serve, and enough of them a stuck cluster") {
   CheckedRun run{small_world()};
   REQUIRE(run.run_for(seconds(3)));
   const auto why = [&] {
@@ -72,7 +72,7 @@ TEST_CASE("rot excuses a node that refuses, and enough such nodes excuse a clust
   CHECK(print(certificate).starts_with("no majority is possible: 2 of 3 nodes refuse; entry "));
 }
 
-TEST_CASE("damage elsewhere on the disk is no excuse") {
+TEST_CASE("damage elsewhere on the disk gives no exemption") {
   CheckedRun run = two_of_three_refuse();
   Certificate certificate = certify(run.world, committed_log_of(*run.checks));
   // Corruption in another file, or that was never injected, does not justify the node's report.
@@ -203,7 +203,7 @@ TEST_CASE("a cluster counts as stuck only when all nodes have started") {
       "no majority is possible: 3 of 3 nodes refuse; nothing was committed. n1 refuses: "));
 }
 
-TEST_CASE("a turned bit is recorded with its file") {
+TEST_CASE("a flipped bit is recorded with its file") {
   CheckedRun run{small_world()};
   REQUIRE(run.run_for(seconds(1)));
   CHECK(run.world.host(NodeId{1}).disk.damages().empty());

@@ -79,7 +79,7 @@ TEST_CASE("A step that reaches a bound must ask for another step at once") {
   CHECK(Step{}.replies(500).found());
 }
 
-TEST_CASE("A step that goes over a bound is found") {
+TEST_CASE("A step that goes over a bound is detected") {
   const Finding entries = Step{}.applies(4).goes_on().found();
   REQUIRE(entries);
   CHECK(entries->property == "bounded_steps");

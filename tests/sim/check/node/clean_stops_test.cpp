@@ -52,7 +52,7 @@ class Stopping {
   StepView view_;
 };
 
-TEST_CASE("a node that is told to stop may leave requests only when its time is over") {
+TEST_CASE("a stopping node may abandon requests only after its shutdown timeout") {
   // Four times the longest election timeout of 300 ms.
   CHECK(Stopping{}.is_told_to_stop().ends(milliseconds(1199), 0).empty());
   CHECK(Stopping{}.is_told_to_stop().ends(milliseconds(1200), 3).empty());

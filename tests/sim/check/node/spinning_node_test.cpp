@@ -20,7 +20,7 @@ struct Node {
 
 }  // namespace
 
-TEST_CASE("A node that is woken again and again for a past deadline is spinning") {
+TEST_CASE("A node that is woken repeatedly for a past deadline is spinning") {
   Node node;
   for (int i = 0; i < 2000; ++i) node.step(microseconds(1), true);
   REQUIRE(node.found);

@@ -52,7 +52,7 @@ TEST_CASE("after a vote or a message of its leader, a node waits for its electio
   CHECK_FALSE(node.step(milliseconds(150), {kAsks}));
 }
 
-TEST_CASE("a node that asks for votes too early is found, with the reason why it should wait") {
+TEST_CASE("a node that asks for votes too early is detected, with the reason why it should wait") {
   const auto sentence_of = [](const Finding& found) { return found ? found->sentence : ""; };
   Follower voter;
   voter.step({}, {kVoted});

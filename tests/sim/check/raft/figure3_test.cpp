@@ -38,7 +38,7 @@ TEST_CASE("leader append-only: a leader that drops entries is a violation, a fol
         "node 1, the leader of term 3, dropped its entries from index 2 on at 0.003000 s");
 }
 
-TEST_CASE("leader append-only: a log that changes without an event is found too") {
+TEST_CASE("leader append-only: a log that changes without an event is detected too") {
   StepScript<LeaderAppendOnly> shorter;
   shorter.starts(1, {1, 1}).leads(1, 3).set_log(1, {1});
   CHECK(shorter.silent(1).sentence() ==

@@ -48,7 +48,7 @@ NodeId follower_in(const World& world) {
   return world.leader() == NodeId{1} ? NodeId{2} : NodeId{1};
 }
 
-TEST_CASE("an election that no pre-vote has preceded is found") {
+TEST_CASE("an election that no pre-vote has preceded is detected") {
   PreVoteRules rules;
   StepView view;
   view.node = NodeId{2};
@@ -65,7 +65,7 @@ TEST_CASE("an election that no pre-vote has preceded is found") {
   CHECK(finding->property == "pre_vote_first");
 }
 
-TEST_CASE("a leader that grants a pre-vote is found, and a follower may grant one") {
+TEST_CASE("a leader that grants a pre-vote is detected, and a follower may grant one") {
   const World world = with_leader();
   const NodeId follower = follower_in(world);
   for (const NodeId node : {world.leader(), follower}) {
@@ -81,7 +81,7 @@ TEST_CASE("a leader that grants a pre-vote is found, and a follower may grant on
   }
 }
 
-TEST_CASE("a granted pre-vote that delays the node's own election is found") {
+TEST_CASE("a granted pre-vote that delays the node's own election is detected") {
   const World before = with_leader();
   const NodeId follower = follower_in(before);
   World after = before;
@@ -100,7 +100,7 @@ TEST_CASE("a granted pre-vote that delays the node's own election is found") {
   CHECK(finding->property == "promise_changes_nothing");
 }
 
-TEST_CASE("a leader that forgets which entries a follower has is found") {
+TEST_CASE("a leader that forgets which entries a follower has is detected") {
   World early{lossless_world()};
   while (early.step(VirtualTime{} + seconds(2)) && early.leader().nobody()) {
   }

@@ -306,7 +306,7 @@ TEST_CASE("refinement: HandleAppendEntriesRequest truncates the log only at a co
   CHECK(leader.found() == "node 1 accepted entries from node 3 as leader of term 1");
 }
 
-TEST_CASE("refinement: an entry that changes within the log is found in any step") {
+TEST_CASE("refinement: an entry that changes within the log is detected in any step") {
   const After held{.term = 3, .log = {1, 1, 2, 3}};
   const After longer{.term = 3, .log = {1, 2, 2, 3}};
   const After other{.term = 3, .log = {1, 1, 3, 3}};

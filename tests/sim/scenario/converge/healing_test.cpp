@@ -25,7 +25,7 @@ TEST_CASE("a stalled disk works again once the faults stop") {
 }
 
 // The followers have heard no heartbeat for a while, so one of them may still ask for an election.
-TEST_CASE("a leader that was cut off may be questioned right after the faults stop") {
+TEST_CASE("a leader that was cut off may be challenged right after the faults stop") {
   check_seeds(R"("node": {"park_timeout": "20ms", "election_timeout_min": "300ms",
                           "election_timeout_max": "310ms"},
       "workload": {"clients": 8, "operations": 16, "think_mean": "100ms"},

@@ -157,7 +157,7 @@ TEST_CASE("a node that is left out cannot be restored, nor left out again") {
   CHECK(refusal(R"({"crash": 1, "how": "down"})") == "\"how\" cannot stand beside \"crash\"");
 }
 
-TEST_CASE("if no majority is left, a certificate says so, and only safety is judged") {
+TEST_CASE("if no majority is left, a certificate says so, and only safety is checked") {
   Last last;
   const Scenario scenario = scenario_of(
       R"("workload": {"clients": 2, "operations": 50, "think_mean": "10ms"},

@@ -22,7 +22,7 @@ bool lacks(const LedgerCounts& counts, const std::string& pair) {
   return std::ranges::find(never, pair) != never.end();
 }
 
-TEST_CASE("an empty ledger lacks every pair that a swarm can draw") {
+TEST_CASE("empty fault coverage lacks every pair that a swarm can generate") {
   CHECK(never_hit(LedgerCounts{}).size() == expected_pairs() + 2 * all_marks().size());
   CHECK(lacks(LedgerCounts{}, "wipe x rotation"));
   CHECK(!lacks(LedgerCounts{}, "lying_sync x rest"));  // never generated randomly
@@ -39,7 +39,7 @@ TEST_CASE("a crash is counted in the phase in which it came") {
   CHECK(lacks(late, "machine_crash x election"));
 }
 
-TEST_CASE("the ledger includes the faults that links count themselves") {
+TEST_CASE("fault coverage includes the faults that links count themselves") {
   const LedgerCounts counts =
       counts_of(R"("duration": "3s", "network": {"loss": "20%"}, "workload": {"operations": 100})");
   CHECK(!lacks(counts, "loss x election"));
@@ -47,7 +47,7 @@ TEST_CASE("the ledger includes the faults that links count themselves") {
   CHECK(!lacks(counts, "loss x reads"));
 }
 
-TEST_CASE("a ledger's row has a zero for all that was never hit, and ledgers can be added") {
+TEST_CASE("fault coverage has zeros for what was never hit, and can be summed") {
   LedgerCounts counts = counts_of(R"("script": [{"crash": 1}, {"run": "10ms"}])");
   const LedgerCounts copy = counts;
   const auto row = ledger_row(counts);

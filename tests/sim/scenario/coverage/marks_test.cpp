@@ -20,7 +20,7 @@ std::size_t mentions(const std::vector<std::string>& lines, std::string_view tex
       lines, [&](const std::string& line) { return line.find(text) != std::string::npos; }));
 }
 
-TEST_CASE("every mark of the core is known, even if no run has reached it") {
+TEST_CASE("every coverage point of the core is known, even if no run has reached it") {
   const auto never = ways_never_gone(MarkWays(all_marks().size()));
   CHECK(never.size() == 2 * all_marks().size());
   CHECK(mentions(never, "core/raft/election.cpp:") >= 2);
@@ -28,7 +28,7 @@ TEST_CASE("every mark of the core is known, even if no run has reached it") {
   CHECK(mentions(never, "never holds: ") == all_marks().size());
 }
 
-TEST_CASE("a mark notes the outcome of its condition, and does not evaluate it without a handler") {
+TEST_CASE("a coverage point records its condition, and evaluates it only with a handler") {
   int looked = 0;
   const auto looks = [&](bool holds) {
     looked += 1;
@@ -49,7 +49,7 @@ TEST_CASE("a mark notes the outcome of its condition, and does not evaluate it w
   CHECK(looked == 4);
 }
 
-TEST_CASE("an election in a quiet world has some outcomes, and not others") {
+TEST_CASE("a fault-free election reaches only some coverage points") {
   const auto scenario =
       parse(R"({"story": "s", "script": [{"until": "leader"}, {"propose": ["SET", "k", 1]},
         {"until": "idle"}, {"run": "1s"}]})");

@@ -32,14 +32,14 @@ std::string spelled_out(const Scenario& scenario) {
   return write_world(Scenario{}, options);
 }
 
-TEST_CASE("keys expire in form 2, and a file without a form runs as in form 1") {
+TEST_CASE("keys expire in format 2, and an unversioned file runs as format 1") {
   CHECK_FALSE(run(scenario_of(R"("form": 2, )" + kExpiringKey), 1, nullptr).violation);
   const RunResult without = run(scenario_of(kExpiringKey), 1, nullptr);
   CHECK(without.violation);
   CHECK(without.digest == run(scenario_of(R"("form": 1, )" + kExpiringKey), 1, nullptr).digest);
 }
 
-TEST_CASE("in form 2 the wall clocks agree, so a new key outlives its leader") {
+TEST_CASE("in format 2 the wall clocks agree, so a new key outlives its leader") {
   const std::string script = R"("script": [{"until": "leader", "as": "first"},
       {"propose": ["SET", "x", "1", "EXAT", 1700000020], "as": "set"}, {"until": "answered"},
       {"crash": "first"}, {"until": "leader"},
@@ -55,7 +55,7 @@ TEST_CASE("in form 2 the wall clocks agree, so a new key outlives its leader") {
   CHECK(failures(R"("form": 2, "clock": {"synchronized": false}, )") > 0);
 }
 
-TEST_CASE("the defaults of form 2 never change") {
+TEST_CASE("the defaults of format 2 never change") {
   CHECK(spelled_out(scenario_of(R"("form": 2)")) == spelled_out(scenario_of(R"(
       "duration": "0s", "clock": {"synchronized": true}, "node": {
       "minor": 5, "election_timeout_min": "500ms", "election_timeout_max": "1s",
@@ -64,7 +64,7 @@ TEST_CASE("the defaults of form 2 never change") {
       "agrees_on_time": true, "scrub_interval": "1h", "lease_drift": "1%"})")));
 }
 
-TEST_CASE("a setting that contradicts a default of form 2 is refused") {
+TEST_CASE("a setting that contradicts a default of format 2 is refused") {
   for (const std::string setting :
        {R"("election_timeout_min": "2s")", R"("election_timeout_max": "300ms")",
         R"("heartbeat_interval": "2s")"}) {
@@ -75,7 +75,7 @@ TEST_CASE("a setting that contradicts a default of form 2 is refused") {
   CHECK(remark_on(R"("form": 2, "mode": "protocol")").empty());
 }
 
-TEST_CASE("no world of a swarm in form 2 begins in an older release") {
+TEST_CASE("no world of a swarm in format 2 begins in an older release") {
   const Scenario scenario = scenario_of(R"("form": 2, "swarm": true)");
   for (u64 seed = 1; seed <= 500; ++seed) {
     const WorldOptions options = run_options(scenario, seed);
@@ -84,7 +84,7 @@ TEST_CASE("no world of a swarm in form 2 begins in an older release") {
   }
 }
 
-TEST_CASE("a form that this build does not know is refused before the other keys") {
+TEST_CASE("an unknown format version is rejected before the other keys") {
   CHECK(remark_on(R"("later": 1, "form": 3)") ==
         "refused:1: $.form: form 3 needs a newer snowflk: this one reads forms 1 to 2");
   CHECK(remark_on(R"("form": 0)") == "refused:1: $.form: expected an integer from 1 to 2, found 0");
@@ -109,7 +109,7 @@ TEST_CASE("a file without a form gets advice if it needs a newer release") {
   CHECK_FALSE(remark_on(R"("node": {"founders": 4})").ends_with(advice));
 }
 
-TEST_CASE("a release is another name for a minor") {
+TEST_CASE("a release is another name for a protocol version") {
   CHECK(
       remark_on(R"("node": {"release": 0.2})").ends_with(R"(expected "0.2" in quotes, found 0.2)"));
   CHECK(run_options(scenario_of(R"("node": {"release": "0.2"})"), 1).node.minor == 5);
@@ -121,7 +121,7 @@ TEST_CASE("a release is another name for a minor") {
   CHECK(release_text(wire::kFrameMinor + 1) == "a future snowflk");
 }
 
-TEST_CASE("a scenario of form 2 is written with its meaning") {
+TEST_CASE("a format 2 scenario keeps its meaning when written") {
   for (const std::string members :
        {R"("nodes": 5)", R"("node": {"release": "0.1", "compacts": false})",
         R"("node": {"segment_bytes": 65536, "batch_bytes_max": 16384})", R"("mode": "protocol")",

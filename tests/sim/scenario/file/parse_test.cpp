@@ -196,7 +196,7 @@ TEST_CASE("comments and a comma after the last item are allowed, as editors writ
   CHECK(line_for("{\"story\": \"s\" /* no end").starts_with("x.json:1: $: syntax error"));
 }
 
-TEST_CASE("a file in another encoding is refused with a sentence that says so") {
+TEST_CASE("a file in another encoding is refused with a message that says so") {
   const std::string text = R"({"story": "s"})";
   CHECK(parse("\xef\xbb\xbf" + text));
   std::string wide;

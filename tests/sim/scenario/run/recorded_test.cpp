@@ -28,7 +28,7 @@ TEST_CASE("an exchange delivers all messages between two nodes until none waits"
   CHECK(result.end < VirtualTime{seconds(2).value});
 }
 
-TEST_CASE("a step that finds nothing to act on is passed over") {
+TEST_CASE("a step that finds nothing to act on is skipped") {
   const Scenario scenario =
       recorded(R"({"deliver": "append_entries", "link": "1->2"}, {"finish": 1},
     {"restart": 1}, {"exchange": [2, 3]}, {"crash": 3}, {"crash": 3}, {"wake": 3})");
@@ -38,7 +38,7 @@ TEST_CASE("a step that finds nothing to act on is passed over") {
   CHECK(result.steps_passed_over == std::vector<std::size_t>{0, 1, 2, 3, 5, 6});
 }
 
-TEST_CASE("a step can name a message by its number, and is passed over if there is none") {
+TEST_CASE("a step can name a message by its number, and is skipped if there is none") {
   const std::string twice = R"({"campaign": 1}, {"campaign": 1}, )";
   const RunResult second =
       run(recorded(twice + R"({"deliver": "pre_vote", "link": "1->2", "number": 2})"), 1, nullptr);
@@ -114,7 +114,7 @@ TEST_CASE("a recorded schedule that is written and read again gives the same run
   CHECK(write(*again, run_options(*again, 7), "{}") == text);
 }
 
-TEST_CASE("streams by hand come up and go down only by the script") {
+TEST_CASE("manually scheduled streams open and close only by script") {
   const std::string start = R"({"by_hand": ["timers", "messages", "streams"]}, )";
   const std::string without = R"({"campaign": 1}, {"exchange": [1, 2]}, {"restart": 3},
     {"expect": {"role": {"1": "leader"}}})";
@@ -132,7 +132,7 @@ TEST_CASE("streams by hand come up and go down only by the script") {
 }
 
 // A starting node first reads the copies of its metadata, one after the other.
-TEST_CASE("a disk read by hand waits until the script finishes it") {
+TEST_CASE("a manually scheduled disk read waits until the script finishes it") {
   const auto after = [](const std::string& steps) {
     const auto scenario = parse(R"({"story": "s", "nodes": 1, "heal": false, "script": [
       {"until": "leader"}, {"by_hand": ["reads"]}, {"crash": 1}, {"restart": 1}, )" +

@@ -51,7 +51,7 @@ class Counter final : public Watcher {
   std::vector<std::string> said;
 };
 
-TEST_CASE("an impossible step is a mistake of the scenario, not a violation by the core") {
+TEST_CASE("an impossible step is an error, not a violation by the core") {
   CHECK(is_mistake(with_leader(R"({"deliver": "request_vote"})"),
                    "no such message waits: deliver request_vote"));
   CHECK(is_mistake(with_leader(R"({"hold_disk": 2}, {"finish": 2})"),
@@ -91,7 +91,7 @@ TEST_CASE("a script can start an election without a pre-vote") {
       is_mistake(with_leader(R"({"campaign": 1, "pre_vote": false})"), "n1 (first) leads already"));
 }
 
-TEST_CASE("a crash or a failure that a script expects and that never comes is a mistake") {
+TEST_CASE("a crash or a failure that a script expects and that never comes is an error") {
   CHECK(is_mistake(R"("script": [{"crash": 2, "at": "before forward"}])",
                    "this never happened: will be killed before its next forward: n2"));
   CHECK(is_mistake(R"("script": [{"run": "1s"}, {"fail": 1, "operation": "unlink"}])",
@@ -124,7 +124,7 @@ TEST_CASE("a power cut takes what a dead process has left in the page cache") {
     {"until": {"role": {"2": "follower"}}}, {"expect": {"log": {"2": [1]}}}, {"by_hand": []})")));
 }
 
-TEST_CASE("messages that are no longer delivered by hand arrive by themselves") {
+TEST_CASE("messages that are no longer delivered manually arrive by themselves") {
   CHECK(passes(R"("by_hand": ["timers", "messages"], "script": [
     {"until": {"role": {"1": "follower", "2": "follower", "3": "follower"}}}, {"campaign": 1},
     {"hold": "append_entries", "link": "1->3"}, {"by_hand": ["timers"]},
@@ -146,7 +146,7 @@ TEST_CASE("a cluster whose clients think for a minute is healthy") {
                   "workload": {"clients": 2, "operations": 20, "think_mean": "60s"})"));
 }
 
-TEST_CASE("a client may ask for what a log begins with") {
+TEST_CASE("a client can read data from the initial log") {
   CHECK(passes(R"("start": {"1": {"log": [1]}, "2": {"log": [1]}, "3": {"log": [1]}}, "script": [
     {"until": "leader"}, {"propose": ["SET", "x", 1], "as": "w"}, {"until": "answered"}])"));
 }
@@ -213,7 +213,7 @@ TEST_CASE("a vote that is requested twice is counted once") {
                 "events_max": {"vote_granted": 1}}}])"));
 }
 
-TEST_CASE("what breaks networks and disks by hand says what it cannot do") {
+TEST_CASE("manual network and disk faults report what they cannot do") {
   CHECK(is_mistake(with_leader(R"({"ring": "all"})"), "a ring needs all nodes, and at least four"));
   CHECK(is_mistake(R"("nodes": 4, "script": [{"ring": [1, 2, 3, 3]}])", "n3 is in the ring twice"));
   CHECK(
@@ -236,7 +236,7 @@ TEST_CASE("a wiped node does not start, and the others continue without it") {
     {"expect": {"reply": {"w": "OK"}}})")));
 }
 
-TEST_CASE("a node refuses a page that reads wrong, and recovers when the page is mended") {
+TEST_CASE("a node refuses a page that reads wrong, and recovers when the page is repaired") {
   for (const std::string blemish :
        {R"({"stale_read": 3, "entry": 2})", R"({"misdirected_read": 3, "entry": 2, "other": 4})",
         R"({"misdirected_write": 3, "entry": 2, "other": 3})"}) {

@@ -58,7 +58,7 @@ TEST_CASE("append_entries is chosen by its entries, its last entry and its term"
                        "entries on 1 -> 3"));
 }
 
-TEST_CASE("a trait that a type of messages never has is refused") {
+TEST_CASE("a filter that does not apply to the message type is rejected") {
   const auto line_for = [](const std::string& step) {
     const auto scenario = parse(R"({"story": "s", "script": [)" + step + "]}");
     REQUIRE(!scenario);

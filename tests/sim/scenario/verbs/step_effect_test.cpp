@@ -21,7 +21,7 @@ std::string after_a_write(const std::string& head, const std::string& steps) {
 constexpr const char* kNewForm = R"("form": 2, )";
 constexpr const char* kOnRequest = R"("form": 2, "node": {"compacts_on_request": true}, )";
 
-TEST_CASE("a step that changes nothing is a mistake, unless it is optional or of form 1") {
+TEST_CASE("a step that changes nothing is an error, unless it is optional or of format 1") {
   for (const std::string step :
        {R"("heal": "all")", R"("heal": "1->2")", R"("restart": "all")", R"("resume": "all")",
         R"("release": "any")", R"("release_disk": 1)", R"("free": 1)", R"("honest": 1)",
@@ -67,7 +67,7 @@ TEST_CASE("a transfer goes to the node that is asked") {
             .empty());
 }
 
-TEST_CASE("a start with impossible learners or an impossible snapshot is refused") {
+TEST_CASE("an initial state with impossible learners or an impossible snapshot is refused") {
   const auto starting = [](const std::string& head, const std::string& state) {
     return complaint_of(head + R"("start": {"1": {)" + state + "}}");
   };
@@ -79,7 +79,8 @@ TEST_CASE("a start with impossible learners or an impossible snapshot is refused
             .contains("a committed entry"));
 }
 
-TEST_CASE("a start is refused if the nodes that lack a committed entry can elect a leader") {
+TEST_CASE(
+    "an initial state is refused if the nodes that lack a committed entry can elect a leader") {
   const std::string start = R"("start": {"1": {"log": [1], "learners": [3]})";
   CHECK(complaint_of(kNewForm + start + "}").contains("most nodes lack it"));
   CHECK(complaint_of(kNewForm + start + R"(, "2": {"log": [1], "learners": [3]}})").empty());
@@ -103,7 +104,7 @@ TEST_CASE("a cluster is not idle while a node compacts") {
             .empty());
 }
 
-TEST_CASE("random worlds keep the nodes and logs of a start") {
+TEST_CASE("random worlds keep the nodes and logs of an initial state") {
   const std::string log = R"({"log": [1, 1], "learners": [3], "commit": 0})";
   const Scenario scenario =
       scenario_of(R"("form": 2, "swarm": true, "mode": "lite", "duration": "1s",
@@ -123,7 +124,7 @@ TEST_CASE("a recorded schedule adds no node with a wrong directory") {
   CHECK(after_a_write(head + R"("recorded": true, )", step).empty());
 }
 
-TEST_CASE("a word of a command can be any bytes") {
+TEST_CASE("a command argument can hold arbitrary bytes") {
   CHECK(after_a_write(kNewForm, R"({"propose": ["SET", "y", {"hex": "00ff"}]},
     {"propose": ["GET", "y"], "as": "r"}, {"expect": {"reply": {"r": {"hex": "00ff"}}}})")
             .empty());
@@ -131,7 +132,7 @@ TEST_CASE("a word of a command can be any bytes") {
       after_a_write(kNewForm, R"({"propose": ["GET", {"hex": "f"}]})").contains("two hexadecimal"));
 }
 
-TEST_CASE("a long word has a short form") {
+TEST_CASE("a long argument has a short form") {
   const auto with_size = [](const std::string& size) {
     return after_a_write(kNewForm,
                          R"({"propose": ["SET", "y", {"text": "ab", "padded_to": )" + size + R"(}]},

@@ -35,7 +35,9 @@ TEST_CASE("about one in four of the rare events gets a fault, and no common one 
   CHECK(hits.others == 0);
 }
 
-TEST_CASE("no more faults are aimed than were drawn") { CHECK(hits_with(3).after_rare == 3); }
+TEST_CASE("targeted faults do not exceed the number generated") {
+  CHECK(hits_with(3).after_rare == 3);
+}
 
 }  // namespace
 }  // namespace snowflk::sim
