@@ -154,7 +154,7 @@ function eventsToCompare(count) {
   const events = Array.from({ length: count }, (_, at) => 1 + ((at * 7919) % run.events));
   const rare = [];
   for (let event = 1; event <= run.events; ++event) {
-    if (/is up:|snapshot|removes its/.test(run.textOf(event))) rare.push(event);
+    if (/is up:|snapshot|truncates its/.test(run.textOf(event))) rare.push(event);
   }
   events.push(...rare.filter((_, at) => at % Math.ceil(rare.length / count) === 0));
   // Skip the event at which faults stop: its caption already shows the links as healed.

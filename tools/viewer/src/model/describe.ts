@@ -19,6 +19,6 @@ export function describeEvent(run: Run, event: number): string {
   if (title === 'returned') return `A client's request ends: ${answerOf(run, event)}`;
   if (title === 'request arrived') return `From a client, ${node} gets ${text}`;
   // Event text either starts with a verb ("n1 votes") or needs a colon ("n1: its disk").
-  const verb = text !== '' && !/^(its|a|the|all|reads of) /.test(text);
+  const verb = text !== '' && !/^(its|a|the|all|no|reads of) /.test(text);
   return `${node && (verb ? `${node} ` : `${node}: `)}${text || title}`;
 }
