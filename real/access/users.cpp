@@ -69,8 +69,9 @@ Result<Users> Users::parse(std::string_view text, const std::string& path) {
       return lasting_failure(fmt::format("{}:{}: an earlier line has the same user", path, number));
     }
   }
-  if (users.size() == 0)
+  if (users.size() == 0) {
     return lasting_failure(path + " has no users: create one with 'snowflk password'");
+  }
   for (const auto& [name, user] : users.by_name_) {
     users.digest_ = static_cast<u32>(hash64(as_bytes(user->line()), users.digest_));
   }

@@ -119,8 +119,9 @@ std::optional<NextStep> doubt_newcomers(const std::vector<NodeId>& added, const 
     std::string text =
         fmt::format("no joining node {} is connected to member {}. Start it with --join", id.value,
                     view.cluster.number("asked"));
-    for (const NodeId other : waiting)
+    for (const NodeId other : waiting) {
       text += fmt::format("; node {} is waiting to join", other.value);
+    }
     return NextStep{StepKind::doubt, text};
   }
   for (const NodeId id : waiting) {

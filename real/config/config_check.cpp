@@ -183,8 +183,9 @@ Result<void> find_missing(const Config& config) {
   if (config.peers.empty() && config.founders.empty()) {
     return fail("peers is missing: which nodes make up the cluster?");
   }
-  if (config.data_dir.empty())
+  if (config.data_dir.empty()) {
     return fail("data_dir is missing: set it to the node's data directory");
+  }
   return {};
 }
 

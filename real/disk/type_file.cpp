@@ -71,8 +71,9 @@ Result<void> TypeRenewal::follow(const node::Node& node, const Directory& direct
     // A failure here (e.g. a full disk) is not fatal: an older program would stop at the log entry
     // that activates the version anyway.
     const auto named = write_type(directory, typed::describe(*type, version_));
-    if (!named)
+    if (!named) {
       news_ += ". The TYPE file will be updated at the next startup: " + named.error().text;
+    }
   }
   if (done_) return {};
   // A node with corrupt data has no Raft instance, but may receive a snapshot from a leader.

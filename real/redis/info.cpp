@@ -172,8 +172,9 @@ void raft_section(const ServerView& server, std::string& text) {
   add(text, "raft_cluster_id", server.config.options.cluster.value);
   add(text, "raft_node_id", u64{server.config.options.self.value});
   add(text, "raft_state", node.state());
-  if (node.cut_off)
+  if (node.cut_off) {
     add(text, "raft_cut_off", "SIGUSR1 has cut this node off; SIGUSR2 reconnects it");
+  }
   if (!node.refusing_reason.empty()) add(text, "raft_refusing_reason", node.refusing_reason);
   if (!node.membership_note.empty()) add(text, "raft_membership", node.membership_note);
   if (!node.divergence_note.empty()) add(text, "raft_divergence", node.divergence_note);

@@ -148,8 +148,9 @@ void Server::join_once_judged() {
       config_.listen_clients.given() ? clients_->listening_at() : "no port",
       links_->listening_at());
   if (monitor_) log(LogLevel::info, "serves metrics at {}", monitor_->http().listening_at());
-  if (const auto has = secrets_.summary(config_); !has.empty())
+  if (const auto has = secrets_.summary(config_); !has.empty()) {
     log(LogLevel::info, "loaded {}", has);
+  }
   log_open_ports();
   links_->open();
   if (around_.on_loaded) around_.on_loaded();

@@ -170,8 +170,9 @@ std::string Readings::why_not_ready(Instant now) const {
   if (node.state() != "running") return fmt::format("the node's state is {}", node.state());
   if (!node.admitted) return "the node is not admitted to its cluster";
   if (node.leader.nobody()) return "the node knows no leader";
-  if (node.installing && node.role != raft::Role::leader)
+  if (node.installing && node.role != raft::Role::leader) {
     return "the node is installing a snapshot";
+  }
   return is_caught_up ? "" : "the node has not caught up with the leader's commit index";
 }
 

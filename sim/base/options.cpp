@@ -129,8 +129,9 @@ std::optional<std::string> invalid_versions(const WorldOptions& options) {
   if (options.node.minor < kOldestMinor || options.node.minor > wire::kFrameMinor) {
     return R"(the protocol version (minor) is not 4 to 6; "release" takes the name of a release)";
   }
-  if (options.node.founders > options.nodes)
+  if (options.node.founders > options.nodes) {
     return "there are more initial members (founders) than nodes";
+  }
   for (u32 at = founders_of(options); at < options.nodes; ++at) {
     const i64 version = at < options.versions.size() ? options.versions[at] : 0;
     if (i64{options.node.minor} + version < raft::kWholeRaftSince) {

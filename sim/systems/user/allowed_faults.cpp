@@ -9,7 +9,8 @@ u32 nodes_down(const World& world) {
   u32 down = 0;
   for (const Host& at : world.lives().hosts()) {
     const auto& node = dynamic_cast<const UserNode&>(*at.node);
-    if (at.running ? node.is_recovering() : at.starts != 0) down |= set_of(at.id);
+    if (at.running ? node.is_recovering() : at.starts != 0) { down |= set_of(at.id);
+    }
   }
   return down;
 }
