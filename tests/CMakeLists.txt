@@ -263,7 +263,7 @@ if(NOT SNOWFLK_SANITIZE)
   target_link_libraries(endless PRIVATE snowflk::snowflk snowflk_warnings)
   snowflk_test(NAME examples/endless COMMAND endless sim swarm --seeds 1..1 --failures none)
   set_tests_properties(examples/endless PROPERTIES TIMEOUT 120
-    PASS_REGULAR_EXPRESSION "Endless has been at the command for 10 seconds of processor time: wait ")
+    PASS_REGULAR_EXPRESSION "Endless has spent 10 seconds of processor time in the command: wait ")
 endif()
 # Each snowflk::main() of a process tests its own type.
 if(NOT SNOWFLK_SANITIZE)

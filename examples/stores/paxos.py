@@ -1,4 +1,4 @@
-"""Paxos for each key. A key has a row of slots, and one instance of Paxos decides each slot.
+"""Paxos for each key. A key has a sequence of slots, and one instance of Paxos decides each slot.
 
 A decree is [id of a request, value of the key after it]. Each node is proposer, acceptor and
 learner. A read takes a slot too.
@@ -123,7 +123,7 @@ class Paxos(Node):
             self.when_durable(self.send, sender, "promise", dict(body, accepted=accepted))
 
     def rely_on_promise(self, acceptor: int, slot: str, ballot: Any, last: Any) -> None:
-        """A promise means that this never changes. The acceptor says it, and the proposer."""
+        """Asserts, on both acceptor and proposer, that the promised state never changes."""
         if last < ballot:
             self.agree(f"the last ballot below {ballot} that n{acceptor} accepts in {slot}", last)
 

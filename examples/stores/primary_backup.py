@@ -1,4 +1,4 @@
-"""A primary with backups and a lease. The primary answers reads without asking anybody.
+"""A primary with backups and a lease. The primary serves reads locally.
 
 It sends its whole state with each write and heartbeat. A backup that confirms one votes for nobody
 else for the time LEASE. A new primary needs the votes of a majority, and takes their newest state.

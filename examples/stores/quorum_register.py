@@ -1,7 +1,7 @@
 """A quorum register, after Attiya, Bar-Noy and Dolev (ABD). It has no leader and no cas.
 
 Each value has a tag. An operation asks a majority for the newest tag, and then stores a value on a
-majority: a write its own with a higher tag, and a read the one that it has found.
+majority: a write stores its own with a higher tag, and a read writes back what it found.
 
 MISTAKE=no_write_back  A read answers without storing what it has found.
 MISTAKE=not_durable    A replica confirms a value before it is durable.

@@ -49,7 +49,7 @@ class Node:
         self._call("send", to, name, body)
 
     def broadcast(self, name: str, body: object) -> None:
-        """The node itself gets it too, right after this step."""
+        """The sender also receives the message, right after this step."""
         for node in self.nodes:
             self.send(node, name, body)
 
@@ -76,15 +76,15 @@ class Node:
             then(*arguments)
 
     def reply(self, request_id: int, result: "str | bool | None") -> None:
-        """A read gives the value or None, a write True, and a cas whether it has written."""
+        """The result is the value or None for a read, True for a write, and a bool for a cas."""
         self._call("reply", request_id, result)
 
     def not_done(self, request_id: int, other: int = 0) -> None:
-        """The request will never take effect. The client turns to `other`, or to any node."""
+        """The request will never take effect. Redirects the client to `other` or any node."""
         self._call("not_done", request_id, other)
 
     def agree(self, name: str, value: object) -> None:
-        """Whoever says this name, at any time, must say this value."""
+        """Asserts that all nodes, at all times, report the same value for this name."""
         self._call("agree", name, value)
 
     def fail(self, text: str) -> None:
@@ -97,7 +97,7 @@ class Node:
         self._call("show", label, fields)
 
     def recovering(self, is_so: bool) -> None:
-        """While a node recovers, it counts as down for the claim "down". It must end that."""
+        """A recovering node counts toward the "down" limit, and must eventually clear this."""
         self._call("recovering", is_so)
 
     def _call(self, *call: object) -> None:

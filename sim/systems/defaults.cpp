@@ -34,9 +34,9 @@ const ConvergenceRules& System::convergence_rules() const {
 std::unique_ptr<hunt::Coverage> System::make_coverage() const { return nullptr; }
 
 std::string System::unsupported_scope(const Scope& scope) const {
-  if (scope.stage != Stage::everything) return "--stage needs a Raft of yours: give --node";
+  if (scope.stage != Stage::everything) return "--stage needs a user-supplied Raft: give --node";
   if (scope.time_scale != Duration{0}) return "--time-scale is for your own nodes: give --node";
-  return scope.waived.empty() ? "" : "--waive needs a Raft of yours: give --node";
+  return scope.waived.empty() ? "" : "--waive needs a user-supplied Raft: give --node";
 }
 
 std::string System::notes_on(const Violation& violation) const { return violation.details; }

@@ -67,7 +67,7 @@ check_callbacks() {
   for callback in always check; do green run $callback true; done
   result_has verdict=pass
   run watch crash >out || true
-  result_has "ended the program in your property"
+  result_has "crashed in your property"
   if [ -n "$nonfatal" ]; then fails always nonfatal $nonfatal; else fails always fatal $fatal; fi
 }
 

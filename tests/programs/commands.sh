@@ -10,7 +10,7 @@ repeats_ten_times "${right[@]}"
 
 exits 3 snowflk sim swarm --seeds 1 --nodes 3 "${wrong[@]}"
 trace=snowflk-swarm-seed1.trace
-shrink=$(offered 'to make it small')
+shrink=$(offered 'to shrink it')
 exits 3 eval "$(offered 'to repeat it')"
 green eval "$shrink --out small.json"
 says 'shrunk nodes=3'

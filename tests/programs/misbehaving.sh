@@ -6,9 +6,9 @@
 greets() { exits 1 snowflk sim run calm.json --node "$1" "${@:3}"; says "$2"; }
 greets ./absent 'was not found'
 greets ./calm.json 'cannot be executed'
-greets 'echo sorry >&2; exit 3' 'has ended with exit code 3'
+greets 'echo sorry >&2; exit 3' 'exited with code 3'
 says sorry
-greets 'sleep 60' 'writes no whole line for 100ms' --node-timeout 100ms
+greets 'sleep 60' 'writes no complete line for 100ms' --node-timeout 100ms
 greets 'echo hello' hello
 greets "echo '{\"protocol\": 2}'" 'must be 1'
 greets "echo '{\"protocol\": 1, \"kind\": \"queue\"}'" 'must be "raft"'
@@ -23,11 +23,11 @@ ends() {  # ends CODE PYTHON MESSAGE [OPTION...]
   says 'its last lines on standard error:'
   grep -q '<html' run.html
 }
-ends 7 'os._exit(5)' 'has ended with exit code 5, in its answer to a proposal'
+ends 7 'os._exit(5)' 'exited with code 5, in its answer to a proposal'
 says 'prints: last words'
-ends 7 'os.kill(os.getpid(), 9)' 'was ended by SIGKILL'
+ends 7 'os.kill(os.getpid(), 9)' 'was killed by SIGKILL'
 ends 7 'assert 1 == 2, "never"' "AssertionError('never')"
-ends 7 'time.sleep(60)' 'writes no whole line for 3s' --node-timeout 3s
+ends 7 'time.sleep(60)' 'writes no complete line for 3s' --node-timeout 3s
 ends 3 'raw("debug \x1b[2J")' 'debug \x1b[2J'
 ends 3 'raw("{}\n{}")' 'as a second line'
 ends 3 'raw("{\"step\": 1}")' 'without the "step" of its input'

@@ -17,10 +17,10 @@ says 'fails an assertion'
 green odd_class sim replay one.json --at "$(grep -oP 'events=\K\d+' out)"
 exits 7 odd_class sim swarm --seeds 1..2 --nodes 1
 says 'assertion does not hold: node 1 fails an assertion or aborts in on_proposal()'
-green eval "$(offered 'to make it small') --out small.json --page small.html"
+green eval "$(offered 'to shrink it') --out small.json --page small.html"
 exits 7 odd_class sim run small.json
 exits 7 odd_class sim hunt --nodes 1
-says 'does not hold: Odd ended the program in on_proposal()'
+says 'does not hold: Odd crashed in on_proposal()'
 [ "$(grep -c Assertion out)" -lt 10 ] || fail "each try of the shrinker prints the assertion"
 ODD=loop exits 7 odd_class sim hunt --nodes 1 --runs 1
 says 'does not hold: Odd has spent 10 seconds of processor time in on_proposal()'

@@ -36,7 +36,7 @@ MISTAKE=truncate
 exits 3 my_raft sim hunt --waive only_conflicts_removed,committed_is_stored --failures waived
 exits 3 my_raft sim run waived/*.min.json
 says 'state_machine_safety does not hold'
-says 'removes its entries'
+says 'truncates its log'
 never_says 'it conflicts with the leader'
 
 for words in '--nodes 0..3' '--nodes 5..3' '--nodes 5' '--stage last' '--waive all'; do
@@ -44,4 +44,4 @@ for words in '--nodes 0..3' '--nodes 5..3' '--nodes 5' '--stage last' '--waive a
   says "${words% *}:"
 done
 exits 1 snowflk sim swarm --seeds 1 --waive vote_once
-says 'needs a Raft of yours'
+says 'needs a user-supplied Raft'

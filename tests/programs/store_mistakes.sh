@@ -5,7 +5,7 @@
 
 while read -r -u 3 file mistake; do
   time red snowflk sim hunt --runs 3000 --jobs 2 --node "MISTAKE=$mistake python3 $file"
-  shrunk=$(offered 'the smallest scenario that fails alike')
+  shrunk=$(offered 'the smallest scenario with the same failure')
   steps=$(grep -c '^    {' "$shrunk")
   echo "$mistake: $steps steps, $(tail -n 1 out)"
   [ "$steps" -le 15 ]

@@ -31,7 +31,7 @@ says 'left out, because they need python3'
 
 green chain sim hunt --runs 1000
 red env MISTAKE=no_resend chain sim hunt --runs 5000
-shrunk=$(offered 'the smallest scenario that fails alike')
+shrunk=$(offered 'the smallest scenario with the same failure')
 red env MISTAKE=no_resend chain sim run "$shrunk"
 never_says 'outside the declared fault model'
 green chain sim run "$shrunk"

@@ -147,9 +147,10 @@ std::string sentence_of_ending() {
 }
 
 TEST_CASE("any abnormal exit from user code is reported as a result") {
-  CHECK_THAT(sentence_of_ending<End::crash>(), Contains("at the command: go"));
+  CHECK_THAT(sentence_of_ending<End::crash>(), Contains("in the command: go"));
   CHECK(sentence_of_ending<End::exit>() == "exit status 0");
-  CHECK_THAT(sentence_of_ending<End::loop>(), Contains("for 100 ms of processor time: go"));
+  CHECK_THAT(sentence_of_ending<End::loop>(),
+             Contains("100 ms of processor time in the command: go"));
   CHECK_THAT(sentence_of_ending<End::loop_in_check>(),
              Contains("100 ms of processor time in check()"));
   CHECK_THAT(sentence_of_ending<End::thrown_in_draw>(), Contains("nothing to draw"));

@@ -56,7 +56,7 @@ TEST_CASE("simulate() names an upgrade() that terminates the process") {
     "script": [{"until": "leader"}, {"propose": ["sell", "fatal", 1]}, {"until": "answered"}]})",
                                                       .shrink_runs = 0});
   INFO(result);
-  CHECK(result.sentence.contains("Till ended the program in upgrade() to version 3"));
+  CHECK(result.sentence.contains("Till crashed in upgrade() to version 3"));
 }
 
 TEST_CASE("simulate() does not start a process while a node runs") {

@@ -31,7 +31,7 @@ quoted() { grep -oP '`[^`]+`' | tr -d '`'; }
 reported_properties() {
   local before='(property|Differ) =|ViolationKind::\w+,'
   before+='|(costs_time|violation_in|broken_rule)\(\s*view,'
-  before+='|wrong_at\(now\(\),|\b(wrong|violation_of)\('
+  before+='|wrong_at\(now\(\),|\b(wrong|lease_violation|violation_of)\('
   {
     grep -rhzoP "($before)\s*\K\"\w+\"|\"\w+\"(?=,\s*ViolationKind::)" sim tools/cli
     grep -rhzoP '(?s)\n\S+ property_of\([^;{]*\{.*?\n\}' sim tools/cli

@@ -25,11 +25,12 @@ TEST_CASE("a scenario with Raft-only nodes is refused if it needs full nodes") {
     return scenario ? "" : scenario.error().text;
   };
   using Catch::Contains;
-  CHECK_THAT(why_not(R"("script": [{"wipe": 1}])"), Contains("\"wipe\" needs whole nodes"));
+  CHECK_THAT(why_not(R"("script": [{"wipe": 1}])"), Contains("\"wipe\" needs full nodes"));
   CHECK_THAT(why_not(R"("script": [{"propose": ["INCR", "k"]}])"), Contains("accepts only GET"));
   CHECK_THAT(why_not(R"("faults": {"disk_full_every": "1s"})"),
-             Contains("disk_full_every\" is not for"));
-  CHECK_THAT(why_not(R"("node": {"compacts": true})"), Contains("\"node.compacts\" is not for"));
+             Contains("disk_full_every\" is not supported by"));
+  CHECK_THAT(why_not(R"("node": {"compacts": true})"),
+             Contains("\"node.compacts\" is not supported by"));
 }
 
 TEST_CASE("an election timer from before the healing does not count against the leader") {

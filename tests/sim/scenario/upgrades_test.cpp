@@ -58,7 +58,7 @@ TEST_CASE("an invalid version is refused with a reason") {
   CHECK(error_of(R"("script": [{"upgrad": 1, "version": 1}])") ==
         "x:1: $.script[0].upgrad: a step has no such key; the nearest is \"upgrade\"");
   CHECK(error_of(R"("script": [{"crash": 1, "version": 1}])") ==
-        "x:1: $.script[0].version: \"version\" cannot stand beside \"crash\"");
+        "x:1: $.script[0].version: \"version\" cannot be combined with \"crash\"");
   CHECK(error_of(R"("versions": {"4": 1})").starts_with("x:1: $.versions.4: "));
   CHECK(error_of(R"("version": {"1": 1})") ==
         "x:1: $.version: a scenario has no such key; the nearest is \"versions\"");

@@ -57,7 +57,7 @@ TEST_CASE("A step that never ends ends only its own run") {
   });
   REQUIRE(results.size() == 2);
   CHECK(results[0].status == RunStatus::assertion);
-  CHECK(results[0].text.starts_with("a step of a node ends"));
+  CHECK(results[0].text.starts_with("a node's step must terminate"));
   CHECK(results[1].text == "done");
 }
 

@@ -85,7 +85,7 @@ TEST_CASE("a signal ends sim shrink soon, and the smallest scenario so far is in
   CHECK(started.all_end_within(kSoonMs));
   CHECK(started.wait() == 8);
   const std::string said = read_whole(scratch.path("stdout"));
-  CHECK(contains(said, "stopped: by a signal (snowflk sim shrink s.json goes on)\n"));
+  CHECK(contains(said, "stopped: by a signal (to resume: snowflk sim shrink s.json)\n"));
   CHECK(contains(said, " minimal=no\n"));
   CHECK(read_whole(scratch.path("stderr")).empty());
   CHECK(read_whole(scratch.path("s.html")).starts_with("<!doctype html>"));

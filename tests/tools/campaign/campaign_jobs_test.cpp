@@ -83,7 +83,7 @@ TEST_CASE("parallel.sh says what is wrong, and its exit code whether a retry may
   refused(job + "3 --bogus", 1, "run has no option --bogus");
   refused("SNOWFLK=/no/such " + job + "3", 2, "parallel.sh: there is no command /no/such");
   refused("HOSTS=hosts " + job + "2 always.json --count 9 --name h", 2,
-          "parallel.sh: nothing is in campaigns/h; what machines said: nosuchhost.invalid: 255");
+          "parallel.sh: nothing is in campaigns/h; exit codes by host: nosuchhost.invalid: 255");
   scratch.file("hosts", ":\nnosuchhost.invalid\n");
   const Ran part = shell(scratch, "HOSTS=hosts " + job + "4 always.json --count 40 --name m");
   CHECK(part.exit == 2);

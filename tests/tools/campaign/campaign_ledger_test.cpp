@@ -200,14 +200,14 @@ TEST_CASE("a shard resumes with fault coverage if and only if it started with it
   const std::string without = "sim campaign run --mode lite --count 2 --name ";
   REQUIRE(snowflk(scratch, with + "w").exit == 0);
   REQUIRE(snowflk(scratch, without + "o").exit == 0);
-  CHECK(contains(snowflk(scratch, with + "o").err, "holds results without a ledger\n"));
+  CHECK(contains(snowflk(scratch, with + "o").err, "holds results recorded without --ledger\n"));
   CHECK(contains(snowflk(scratch, without + "w").err,
-                 "holds results with a ledger: add --ledger to resume them\n"));
+                 "holds results with fault coverage: add --ledger to resume them\n"));
   const std::string path = results_path(scratch, "w");
   const std::string whole = read_whole(path);
   std::ofstream{path} << changed(whole, "loss x election", "loss x elections");
   CHECK(contains(snowflk(scratch, with + "w").err,
-                 ": its ledger has other counters than this build has"));
+                 ": its fault coverage counters differ from this build's"));
   std::ofstream{path} << changed(changed(whole, "campaign/2", "campaign/1"), "\"ledger\"", "\"x\"");
   CHECK(contains(snowflk(scratch, with + "w").err, ":2: "));
   const auto one = changed(read_whole(results_path(scratch, "o")), "campaign/2", "campaign/1");
@@ -222,7 +222,7 @@ TEST_CASE("a line that contradicts what it counts is refused") {
   const auto why = [&](const std::string& from, const std::string& to) {
     return refused(changed(good, from, to));
   };
-  const std::string unnamed = "excused or undecided seeds that are not named";
+  const std::string unnamed = "the excused or undecided count does not match its seed list";
   const std::string elsewhere = "excused or undecided seeds that were not run here";
   CHECK(contains(why(R"("excused":[1,2])", R"("excused":[1])"), "r:3: " + unnamed));
   CHECK(contains(why(R"("undecided":[2])", R"("undecided":[])"), "r:3: " + unnamed));
@@ -231,7 +231,7 @@ TEST_CASE("a line that contradicts what it counts is refused") {
   CHECK(contains(why(R"("excused":[1,2])", R"("excused":[2,2])"), "r:3: " + elsewhere));
   CHECK(contains(why(R"("undecided":[2])", R"("undecided":[3])"), "r:3: " + elsewhere));
   CHECK(contains(why(R"("undecided":[2])", R"("undecided":[0])"), "r:3: " + elsewhere));
-  const std::string no_line = "r:3: this is no line of a campaign's results";
+  const std::string no_line = "r:3: invalid line in campaign results";
   CHECK(contains(why(R"("excused":2)", R"("excused":3)"), no_line));  // only two seeds have run
   CHECK(contains(why(R"("undecided":1)", R"("undecidee":1)"), no_line));
   CHECK(contains(why("[5,0,2]", "[5,0]"), no_line));
@@ -239,9 +239,9 @@ TEST_CASE("a line that contradicts what it counts is refused") {
   CHECK(contains(why("[5,0,2]", "[5,-1,2]"), no_line));
   CHECK(contains(why("[5,0,2]", "[5,1,2]"),
                  "r:4: its counts are lower than those of the line before it"));
-  CHECK(contains(why(R"("wipe x rest",)", ""), "r:2: this does not say what the ledger counts"));
+  CHECK(contains(why(R"("wipe x rest",)", ""), "r:2: expected the fault coverage counter names"));
   CHECK(contains(why(R"("ledger":3)", R"("ledger":2)"),
-                 "r:2: this does not say what the ledger counts"));
+                 "r:2: expected the fault coverage counter names"));
 
   // A listed passing seed must not have failed, and must have run since the previous line.
   const ShardIdentity identity = ledger_identity(0, 0);
@@ -316,8 +316,8 @@ TEST_CASE("merged fault coverage is a union, and lists its counters once per cam
   REQUIRE(!read_into(files[3], other));
   const std::string differs = changed(read_whole(files[2]), "wipe x rest", "wipe x reads");
   CHECK(read_into(scratch.file("e", differs), other)
-            ->message.ends_with(
-                "e:2: its ledger has other counters than that of another shard of this campaign"));
+            ->message.ends_with("e:2: its fault coverage counters differ from those of another "
+                                "shard of this campaign"));
   const auto problem_of = [&](const std::string& text) {
     Merged fresh;
     const auto problem = read_into(scratch.file("f", text), fresh);
@@ -328,7 +328,7 @@ TEST_CASE("merged fault coverage is a union, and lists its counters once per cam
   const std::string unnamed = first + once.substr(once.find('\n', first.size()) + 1);
   CHECK(!problem_of(unnamed).empty());
   CHECK(problem_of(changed(once, R"("wipe x rest",)", "")) ==
-        "f:2: this is no line of merged results");
+        "f:2: invalid line in merged results");
   CHECK(!problem_of(changed(once, R"("undecided":[2])", R"("undecided":[201])")).empty());
   CHECK(!problem_of(changed(once, R"("undecided":[2])", R"("undecided":[])")).empty());
 }

@@ -166,7 +166,7 @@ TEST_CASE("a merged file that is damaged or empty is refused") {
   const auto refused = read_into(scratch.file("bad", bad), merged);
   REQUIRE(refused);
   CHECK(refused->exit == Exit::usage);
-  CHECK(refused->message.ends_with("bad:2: this is no line of merged results"));
+  CHECK(refused->message.ends_with("bad:2: invalid line in merged results"));
   CHECK(read_into(scratch.file("text", "hello\n"), merged)
             ->message.ends_with("text:1: this file does not hold the results of a campaign"));
   CHECK(read_into(scratch.path("nowhere"), merged)->exit == Exit::usage);
@@ -180,14 +180,14 @@ TEST_CASE("a merged file that is damaged or empty is refused") {
     const auto why = read_into(scratch.file("changed", text), merged);
     return why ? why->message.substr(why->message.find("changed")) : "";
   };
-  const std::string no_line = "changed:2: this is no line of merged results";
+  const std::string no_line = "changed:2: invalid line in merged results";
   CHECK(changed(R"("ran":9,"passed":8)", R"("ran":99999999,"passed":99999998)") == no_line);
   CHECK(changed(R"("passed":8,"failed":1)", R"("passed":7,"failed":2)") == no_line);
   CHECK(changed(R"("count":1,"first":5)", R"("count":2,"first":5)") == no_line);
   CHECK(changed(R"("last":5)", R"("last":500)") == no_line);
   CHECK(changed(R"("twice":0)", R"("twice":10)") == no_line);
   CHECK(changed(R"("kept":{"seed":5)", R"("kept":{"seed":500)") ==
-        "changed:3: this is no line of merged results");
+        "changed:3: invalid line in merged results");
   const std::string schema = good.substr(0, good.find('\n') + 1);
   CHECK(changed(good, schema) == "changed:1: a merged file without a shard");
 }
@@ -208,8 +208,9 @@ TEST_CASE("the summary names missing shards, and warns if it adds up several cam
   const std::string other = scratch.file("d", results_of(identity_of(2, "2"), 100, {}));
   const auto lines = lines_of(summary_of(merged_of({half, done, other})));
   REQUIRE(lines.size() == 7);
-  CHECK(lines[1] == "  no results of 2 of 4 shards: 0, 2 (it is of build 2)");
-  CHECK(lines[4] == "  no results of 3 of 4 shards: 0, 1 (it is of build 1), 3 (it is of build 1)");
+  CHECK(lines[1] == "  no results of 2 of 4 shards: 0, 2 (found for build 2)");
+  CHECK(lines[4] ==
+        "  no results of 3 of 4 shards: 0, 1 (found for build 1), 3 (found for build 1)");
   CHECK(lines[5] ==
         "these are 2 campaigns of 2 builds; a seed that several of them ran is counted several "
         "times; "

@@ -198,7 +198,7 @@ TEST_CASE("results of another campaign, and foreign files, are refused and stay 
   std::ofstream{path, std::ios::binary} << rotten;
   const Ran refused = snowflk(scratch, line + "1..70");
   CHECK(refused.exit == 1);
-  CHECK(contains(refused.err, "results.ndjson:2: this is no line of a campaign's results\n"));
+  CHECK(contains(refused.err, "results.ndjson:2: invalid line in campaign results\n"));
   CHECK(read_whole(path) == rotten);
 
   // This lacks a newline, like a torn first line, but must still be recognized as a foreign file.

@@ -33,7 +33,7 @@ TEST_CASE("a search that stops is saved, and ends with the same counts when it i
   const Ran stopped = snowflk(scratch, kSmall + " --budget-states 5000 --save kept");
   CHECK(stopped.exit == 8);
   CHECK(contains(stopped.out, "stopped: the budget of 5000 states is spent"));
-  CHECK(contains(stopped.out, "to go on: snowflk sim explore --exhaustive --resume kept"));
+  CHECK(contains(stopped.out, "to resume: snowflk sim explore --exhaustive --resume kept"));
   CHECK(contains(lines_of(stopped.out).back(), "complete=no violations=0"));
   const Ran resumed = snowflk(scratch, "sim explore --exhaustive --resume kept --jobs 2");
   CHECK(resumed.exit == 0);
@@ -42,7 +42,7 @@ TEST_CASE("a search that stops is saved, and ends with the same counts when it i
   const Ran full = snowflk(scratch, kSmall + " --memory 1MiB --save none");
   CHECK(full.exit == 8);
   CHECK(contains(full.out, "stopped: the search has used the 1MiB that --memory allows"));
-  CHECK_FALSE(contains(full.out, "to go on"));
+  CHECK_FALSE(contains(full.out, "to resume"));
 }
 
 TEST_CASE("sim explore refuses invalid options in one line") {
@@ -80,7 +80,7 @@ TEST_CASE("an option of another strategy is refused, and so is one that a saved 
   refused("--priorities --choices 3 --budget 1s",
           "--priorities does not take --choices: that option is for --crash-points");
   const auto kept = [](const std::string& option) {
-    return "--resume: " + option + " is kept with the search, and cannot be given again";
+    return "--resume: " + option + " is stored in the checkpoint, and cannot be given again";
   };
   refused("--priorities --resume p --depth 7 --seed 99 swarm", kept("SCENARIO"));
   refused("--priorities --resume p --depth 7 --budget-runs 1", kept("--depth"));

@@ -46,7 +46,7 @@ void check_finding(const Scratch& scratch, const std::string& explore, const std
   CHECK(contains(one.out, "to repeat it: snowflk sim run " + file));
   // A false expectation is often a mistake of the scenario, so `sim shrink` is not suggested.
   const bool shrinks = property != "expectation";
-  CHECK(contains(one.out, "to make it small: snowflk sim shrink " + file) == shrinks);
+  CHECK(contains(one.out, "to shrink it: snowflk sim shrink " + file) == shrinks);
   const std::string written = read_whole(scratch.path(file));
   const Ran two = snowflk(scratch, "sim explore " + explore + " --save none --jobs 2");
   CHECK(two.exit == exit);
@@ -119,7 +119,7 @@ void check_resumed(const std::string& strategy, const std::string& budgets) {
   of >> first >> second >> whole;
   const std::string begin = "sim explore " + strategy + " plain.json --budget-runs ";
   const Ran part = snowflk(scratch, begin + first + " --save kept");
-  CHECK(contains(part.out, "to go on: snowflk sim explore " + strategy + " --resume kept"));
+  CHECK(contains(part.out, "to resume: snowflk sim explore " + strategy + " --resume kept"));
   const Ran rest = snowflk(scratch, "sim explore " + strategy + " --resume kept --budget-runs " +
                                         second + " --jobs 2 --save none");
   const Ran once = snowflk(scratch, begin + whole + " --save none");
@@ -209,7 +209,7 @@ TEST_CASE("a run says so if its crash point or fork never came") {
     scratch.file("far.json", R"({"story": "Far.", "nodes": 3, "duration": "1s", )" + detour + "}");
     const Ran one = snowflk(scratch, "sim run far.json");
     CHECK(one.exit == 0);
-    CHECK(contains(one.out, "the run has missed what it should test: " + why));
+    CHECK(contains(one.out, "the run did not reach the situation under test: " + why));
     CHECK(contains(lines_of(one.out).back(), "verdict=pass seed=1 missed=1 "));
     CHECK(contains(snowflk(scratch, "sim run far.json --seeds 1..2").out, "seed=2 missed=1 "));
     CHECK(contains(snowflk(scratch, "sim run far.json --json").out, R"("missed":")" + why));
@@ -243,7 +243,8 @@ TEST_CASE("a search that is stopped by a signal has no verdict, and is saved") {
                       SNOWFLK_BINARY_DIR "/bin/snowflk sim explore --" + strategy + budget);
       CHECK(ran.exit == 8);
       CHECK(contains(ran.out, "stopped: by a signal\n"));
-      CHECK(contains(ran.out, "to go on: snowflk sim explore --" + strategy + " --resume " + file));
+      CHECK(
+          contains(ran.out, "to resume: snowflk sim explore --" + strategy + " --resume " + file));
       CHECK(std::filesystem::exists(scratch.path(file)));
     }
   }

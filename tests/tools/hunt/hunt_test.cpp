@@ -49,7 +49,7 @@ TEST_CASE("a hunt refuses invalid arguments and corpora before it begins") {
   check_refused(scratch, "sim hunt --runs 5 --budget 1s", "--budget");
   check_refused(scratch, "sim hunt --budget 0s", "--budget");
   check_refused(scratch, "sim hunt --shard 4/4", "--shard");
-  check_refused(scratch, "sim hunt --without whole,protocol", "no kind of nodes");
+  check_refused(scratch, "sim hunt --without whole,protocol", "every kind of node");
   check_refused(scratch, "sim hunt --corpus ''", "--corpus");
   scratch.file("._a.corpus", "hidden");
   scratch.file("0.corpus", "");
@@ -61,7 +61,7 @@ TEST_CASE("a hunt refuses invalid arguments and corpora before it begins") {
       "snowflk corpus 1\r\nw1 r2\r\n";
   for (const std::string line : {"x1", "w", "w1 q2", "w99999999999", "w1 f1"}) {
     scratch.file("a.corpus", head + line);
-    check_refused(scratch, "sim hunt --corpus .", "a.corpus:3: this line names no world");
+    check_refused(scratch, "sim hunt --corpus .", "a.corpus:3: invalid corpus entry");
   }
   scratch.file("a.corpus", head);
   CHECK(hunted(scratch, "--without corpus --corpus . --runs 1")["kept"] == 1);

@@ -35,7 +35,7 @@ TEST_CASE("a hunt finds a bug in a user's Raft") {
   CHECK(all["runs"] == 300);
   CHECK(all["failures"].size() < 10);
   CHECK(all["failures"].at(0)["count"] > 1);
-  CHECK(ran.err.contains("corpus is: " + all["failures"].at(0)["world"].get<std::string>()));
+  CHECK(ran.err.contains("corpus entry is: " + all["failures"].at(0)["world"].get<std::string>()));
 }
 
 TEST_CASE("distilling does not hide the worlds that fail") {

@@ -25,7 +25,7 @@ TEST_CASE("priorities and forks find a mutant, and the failure can be shrunk") {
     CHECK(found.exit == 3);
     CHECK(contains(found.out, "commit_restriction does not hold: "));
     std::smatch command;
-    const std::regex to_shrink{"to make it small: snowflk (sim shrink [^\\n]+)"};
+    const std::regex to_shrink{"to shrink it: snowflk (sim shrink [^\\n]+)"};
     REQUIRE(std::regex_search(found.out, command, to_shrink));
     const Ran small =
         run_program(scratch, mutant, command[1].str() + " --runs 200 --out small.json");
@@ -39,7 +39,7 @@ TEST_CASE("the story says so if a check fails only in a quiescent probe") {
   const Scratch scratch;
   scratch.file("late.json", R"({"story": "Late.", "swarm": true, "generator": 9, "duration": "4s",
       "seed": 828, "priorities": {"depth": 3, "steps": 2000, "window": "20ms"}})");
-  const std::string told = "a trial on a copy of this cluster fails";
+  const std::string told = "a probe on a copy of this cluster fails";
   const Ran broken =
       run_program(scratch, SNOWFLK_BINARY_DIR "/tests/snowflk_planted_B27", "sim run late.json");
   CHECK(contains(broken.out, "commit_restriction does not hold: "));
@@ -54,7 +54,7 @@ TEST_CASE("Raft-only nodes find a mutant of Raft, and the shrunk failure passes 
       run_program(scratch, mutant, "sim swarm --mode protocol --seeds 1..20 --jobs all");
   CHECK(found.exit == 3);
   std::smatch command;
-  const std::regex to_shrink{"to make it small: snowflk (sim shrink [^\\n]+)"};
+  const std::regex to_shrink{"to shrink it: snowflk (sim shrink [^\\n]+)"};
   REQUIRE(std::regex_search(found.out, command, to_shrink));
   CHECK(run_program(scratch, mutant, command[1].str() + " --runs 200 --out small.json").exit == 0);
   CHECK(contains(read_whole(scratch.path("small.json")), R"("mode": "protocol")"));
@@ -71,7 +71,7 @@ TEST_CASE("sim explain says which classes of faults a failing seed needs, and un
   CHECK(contains(told.out, "commit_restriction does not hold: "));
   CHECK(contains(told.out, "class of faults      without it\n"));
   CHECK(contains(told.out, "fails alike\n"));
-  CHECK(contains(told.out, "with these alone it fails alike: "));
+  CHECK(contains(told.out, "these faults alone reproduce the failure: "));
   std::smatch counts;
   const std::regex counted{
       "classes=(\\d+) needed=(\\d+) enough=(\\d+) decided_at=([^ ]+) runs=\\d+\n$"};
@@ -95,7 +95,7 @@ TEST_CASE("if an assertion ends a run, every event before it can be shown") {
   const Ran found = run_program(scratch, mutant, "sim swarm --generator 7 --seeds 2..2");
   CHECK(found.exit == 7);
   CHECK(contains(found.out, "its trace: ./snowflk-swarm-seed2.trace "));
-  CHECK(contains(found.out, "to make it small: snowflk sim shrink ./snowflk-swarm-seed2.trace\n"));
+  CHECK(contains(found.out, "to shrink it: snowflk sim shrink ./snowflk-swarm-seed2.trace\n"));
   CHECK(contains(found.out, "verdict=assertion seed=2 property=assertion\n"));
   const Ran shown = run_program(scratch, mutant, "sim replay snowflk-swarm-seed2.trace --at 100ms");
   CHECK(shown.exit == 0);

@@ -159,7 +159,7 @@ TEST_CASE("explain distinguishes steps that the failure needs from steps that ot
   scratch.file("m.json", R"({"story": "s", "script": [{"deliver": "ping"}]})");
   const Ran mistaken = snowflk(scratch, "sim explain m.json");
   CHECK(mistaken.exit == 1);
-  CHECK(contains(mistaken.err, "this failure says nothing about the core: $.script[0] (line 1): "));
+  CHECK(contains(mistaken.err, "this is an error in the scenario: $.script[0] (line 1): "));
 }
 
 TEST_CASE("sim check says how many lines of a log it has skipped") {
@@ -167,7 +167,7 @@ TEST_CASE("sim check says how many lines of a log it has skipped") {
   scratch.file("j.log", "INFO jepsen.util - 0 :invoke :read nil\nINFO jepsen.core - Done\nBye\n");
   const Ran ran = snowflk(scratch, "sim check j.log");
   CHECK(ran.exit == 8);  // Its only operation has no reply.
-  CHECK(contains(ran.err, "j.log:2: this line holds no event of a client; skipped lines: 2"));
+  CHECK(contains(ran.err, "j.log:2: this line is not a client event; skipped lines: 2"));
 }
 
 TEST_CASE("--history writes what clients saw, and sim check reads it") {

@@ -90,7 +90,7 @@ TEST_CASE("the lines for TLC end where no run can continue") {
 
 TEST_CASE("an invalid TLC trace is rejected with its line number") {
   CHECK(contains(tlc_lines("").error().sentence, "found an empty line"));
-  CHECK(contains(tlc_lines("{}").error().sentence, "it is no trace for TLC"));
+  CHECK(contains(tlc_lines("{}").error().sentence, "not a TLC trace"));
   CHECK(contains(tlc_lines("\x80").error().sentence, "expected a JSON object"));
   CHECK(contains(tlc_lines(R"({"schema":"snowflk.tla/1","Server":[2]})").error().sentence,
                  "Server: expected [1,2,...]"));

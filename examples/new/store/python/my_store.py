@@ -1,4 +1,4 @@
-"""Node 1 takes all writes, and sends copies to the others. That is not right yet."""
+"""Node 1 accepts all writes and replicates them to the others. This is not yet linearizable."""
 
 from typing import Any
 

@@ -146,15 +146,15 @@ TEST_CASE("a node that is left out cannot be restored, nor left out again") {
   CHECK(mistake("down", R"(, {"restart": "old"})").ends_with(" is down for good"));
   CHECK(mistake("frozen", R"(, {"resume": "old"})").ends_with(" is frozen for good"));
   CHECK(mistake("deaf", R"(, {"leave_out": "old", "how": "mute"})")
-            .ends_with(" is left out already"));
+            .ends_with(" already has a permanent fault"));
   const auto refusal = [](const std::string& step) {
     const auto scenario = parse(R"({"story": "s", "script": [)" + step + "]}");
     return scenario ? std::string{"none"} : scenario.error().text;
   };
   CHECK(refusal(R"({"leave_out": 1})") ==
-        "\"leave_out\" needs \"how\" (the fault in which these nodes stay)");
+        "\"leave_out\" needs \"how\" (the kind of permanent fault)");
   CHECK(refusal(R"({"leave_out": 1, "how": "frosen"})").find("frozen") != std::string::npos);
-  CHECK(refusal(R"({"crash": 1, "how": "down"})") == "\"how\" cannot stand beside \"crash\"");
+  CHECK(refusal(R"({"crash": 1, "how": "down"})") == "\"how\" cannot be combined with \"crash\"");
 }
 
 TEST_CASE("if no majority is left, a certificate says so, and only safety is checked") {

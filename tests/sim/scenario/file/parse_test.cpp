@@ -67,13 +67,13 @@ TEST_CASE("a step that causes a fault must say where, how much, or in which file
       "the node's log) or \"file\"");
   CHECK(step(R"({"misdirected_write": 2, "entry": 1})") ==
         "x.json:1: $.script[0].misdirected_write: \"misdirected_write\" needs \"other\" (the entry "
-        "whose page is the other page)");
+        "whose disk page a misdirected read or write hits instead)");
   CHECK(step(R"({"lose_file": 2, "file": "passwd"})") ==
         "x.json:1: $.script[0].file: expected the name of a file of a node, such as \"meta.0\" or "
         "\"seg-0000000000000001.log\", found \"passwd\"");
   CHECK(step(R"({"drift": 2, "ppm": 60000})").starts_with("x.json:1: $.script[0].ppm: "));
   CHECK(step(R"({"stale_read": 2, "entry": 1, "other": 2})") ==
-        "x.json:1: $.script[0].other: \"other\" cannot stand beside \"stale_read\"");
+        "x.json:1: $.script[0].other: \"other\" cannot be combined with \"stale_read\"");
   CHECK(line_for(R"({"story": "s", "property": "election_safety"})") ==
         "x.json:1: $.property: \"property\" needs \"verdict\": a run that passes breaks no "
         "property");
@@ -117,14 +117,14 @@ TEST_CASE("an unknown key is answered with the nearest one") {
 TEST_CASE("a value of the wrong type is answered with what was expected") {
   CHECK(line_for("{\"story\": \"s\",\n\n\"nodes\": \"three\"}") ==
         "x.json:3: $.nodes: expected an integer from 1 to 9, found \"three\"");
-  CHECK(line_for(R"({"story": 1})") == "x.json:1: $.story: expected a text, found 1");
+  CHECK(line_for(R"({"story": 1})") == "x.json:1: $.story: expected a string, found 1");
   CHECK(line_for(R"([])") == "x.json:1: $: expected an object, found a list");
   CHECK(line_for(R"({"story": "s", "script": {}})") ==
         "x.json:1: $.script: expected a list, found an object");
   CHECK(line_for(R"({"story": "s", "duration": "5 sec"})") ==
         "x.json:1: $.duration: expected a duration such as \"500ms\" or \"1.5s\", found \"5 sec\"");
   CHECK(line_for(R"({"story": "s", "network": {"loss": "1/3"}})") ==
-        "x.json:1: $.network.loss: expected a share that is a whole number of millionths, found "
+        "x.json:1: $.network.loss: expected a fraction that is a whole number of millionths, found "
         "\"1/3\"");
   CHECK(line_for(R"({"story": "s", "expect": {"role": {"1": "folower"}}})")
             .ends_with("found \"folower\"; the nearest is \"follower\""));
@@ -156,7 +156,7 @@ TEST_CASE("a step has one verb, and only keys that belong to it") {
   CHECK(line_for(R"({"story": "s", "script": [{"run": "1s", "heal": "all"}]})") ==
         "x.json:1: $.script[0]: a step has one verb, but this one has two: \"run\" and \"heal\"");
   CHECK(line_for(R"({"story": "s", "script": [{"run": "1s", "link": "1->2"}]})") ==
-        "x.json:1: $.script[0].link: \"link\" cannot stand beside \"run\"");
+        "x.json:1: $.script[0].link: \"link\" cannot be combined with \"run\"");
   CHECK(line_for(R"({"story": "s", "script": [{"within": "1s"}]})") ==
         "x.json:1: $.script[0]: \"within\" needs a verb");
   CHECK(line_for(R"({"story": "s", "script": [{}]})")

@@ -179,21 +179,22 @@ TEST_CASE("a recorded step that makes no sense is refused with a reason") {
         "only one operation can fail, not \"all\"");
   CHECK(refusal_of(R"({"finish_read": 1, "number": 0})").starts_with("expected"));
   CHECK(refusal_of(R"({"finish_read": 1, "error": "io"})") ==
-        "\"error\" cannot stand beside \"finish_read\"");
+        "\"error\" cannot be combined with \"finish_read\"");
   CHECK(refusal_of(R"({"redraw": 0})").starts_with("expected"));
   CHECK(refusal_of(R"({"redraw": "anew"})").starts_with("expected"));
   CHECK(refusal_of(R"({"redraw": 1e30})").starts_with("expected"));
   CHECK(refusal_of(R"({"finish_read": 1, "byte": 7})") ==
-        "beside \"finish_read\", \"byte\" needs \"file\"");
+        "with \"finish_read\", \"byte\" needs \"file\"");
   CHECK(refusal_of(R"({"finish_read": 1, "file": "notes"})")
             .starts_with("expected the name of a file"));
   CHECK(refusal_of(R"({"fail": 1, "operation": "sync", "file": "meta.0"})") ==
-        "beside \"fail\", \"file\" needs \"operation\": \"read\"");
+        "with \"fail\", \"file\" needs \"operation\": \"read\"");
   CHECK(refusal_of(R"({"fail": 1, "operation": "read", "byte": 7})") ==
-        "beside \"fail\", \"byte\" needs \"file\"");
+        "with \"fail\", \"byte\" needs \"file\"");
   CHECK(refusal_of(R"({"fail": 1, "operation": "sync", "bytes": 7})") ==
-        "beside \"fail\", \"bytes\" needs \"operation\": \"read\"");
-  CHECK(refusal_of(R"({"drop": "ping", "flip": 7})") == "\"flip\" cannot stand beside \"drop\"");
+        "with \"fail\", \"bytes\" needs \"operation\": \"read\"");
+  CHECK(refusal_of(R"({"drop": "ping", "flip": 7})") ==
+        "\"flip\" cannot be combined with \"drop\"");
   CHECK(refusal_of(R"({"fail": 1, "operation": "read", "file": "x"})")
             .starts_with("expected the name of a file"));
   CHECK(refusal_of(R"({"give_up": "w"})") == "no earlier proposal is named \"w\"");
@@ -206,7 +207,8 @@ TEST_CASE("a recorded step that makes no sense is refused with a reason") {
   CHECK(refusal_of(R"({"stale_read": 1, "entry": 2, "byte": 7})") ==
         "with \"stale_read\", \"byte\" needs \"file\"");
   CHECK(refusal_of(R"({"misdirected_read": 1, "file": "meta.0"})") ==
-        "\"misdirected_read\" needs \"other_file\" (the file that has the other page)");
+        "\"misdirected_read\" needs \"other_file\" (the file that a misdirected read or write hits "
+        "instead)");
   CHECK(refusal_of(R"({"misdirected_read": 1, "file": "meta.0", "other": 3})") ==
         "with \"file\", \"other_file\" names the other page");
   CHECK(refusal_of(R"({"misdirected_write": 1, "file": "meta.0", "other_file": "x"})")
@@ -214,7 +216,7 @@ TEST_CASE("a recorded step that makes no sense is refused with a reason") {
   CHECK(refusal_of(R"({"misdirected_write": 1, "entry": 1, "other": 2, "other_byte": 2})") ==
         "with \"misdirected_write\", \"other_byte\" needs \"file\"");
   CHECK(refusal_of(R"({"bad_sector": 1, "file": "meta.0", "once": true})") ==
-        "\"once\" cannot stand beside \"bad_sector\"");
+        "\"once\" cannot be combined with \"bad_sector\"");
   CHECK(refusal_of(R"({"jump": 1})") ==
         "\"jump\" needs \"ms\" (how many milliseconds the clock jumps forward; negative: back)");
   CHECK(refusal_of(R"({"finish": 1, "lane": "fast"})").find("log") != std::string::npos);

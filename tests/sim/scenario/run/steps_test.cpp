@@ -37,7 +37,7 @@ TEST_CASE("an optional step that finds nothing to act on is skipped") {
   CHECK(fault_of(rested_leader(never + R"({"fail": 2, "operation": "unlink"}, {"by_hand": []})"))
             .find("this never happened") != std::string::npos);
   CHECK(refused_step(R"({"run": "1s", "optional": true})") ==
-        "x.json:1: $.script[0].optional: \"optional\" cannot stand beside \"run\"");
+        "x.json:1: $.script[0].optional: \"optional\" cannot be combined with \"run\"");
 }
 
 TEST_CASE("with rest_after_steps, all that follows from a step happens before the next one") {

@@ -71,7 +71,7 @@ TEST_CASE("a filter that does not apply to the message type is rejected") {
   CHECK(line_for(R"({"drop": "forward", "term": 1})") ==
         "x.json:1: $.script[0].term: no forward has \"term\"");
   CHECK(line_for(R"({"hold": "any", "term": 1})") ==
-        "x.json:1: $.script[0].term: \"term\" cannot stand beside \"hold\"");
+        "x.json:1: $.script[0].term: \"term\" cannot be combined with \"hold\"");
 }
 
 }  // namespace

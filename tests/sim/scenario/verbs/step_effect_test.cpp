@@ -145,7 +145,7 @@ TEST_CASE("a long argument has a short form") {
   }
   std::string many = "5";
   for (int word = 0; word < 64; ++word) many += R"(}, {"text": "", "padded_to": 4194304)";
-  CHECK(with_size(many).contains("the padded texts have more than"));
+  CHECK(with_size(many).contains("the padded strings have more than"));
 }
 
 }  // namespace
